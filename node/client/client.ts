@@ -62,7 +62,7 @@ export class Client {
     this.#endpoints = new Endpoints(options);
     this.#database = checkDatabase(options.db ?? 0);
     this.#sessions = new Sessions(this.#endpoints);
-    this.#keys = new KeyApi(this.#sessions, 'query', this.#database);
+    this.#keys = new KeyApi(this.#sessions, this.#database);
     this.#lockSessions = new Sessions(this.#endpoints);
   }
 

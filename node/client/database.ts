@@ -1,4 +1,4 @@
-/** Appends the parameter `db` to a path. Database 0 gets none, because replicas before 0.3.0 refuse it. */
+/** Appends the parameter `db` to a path. Database 0 is the default, and needs none. */
 export function pathInDatabase(path: string, database: number): string {
   return database === 0 ? path : `${path}${path.includes('?') ? '&' : '?'}db=${database}`;
 }

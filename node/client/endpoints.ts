@@ -29,7 +29,7 @@ export interface ReplicaStatus {
   readonly leader: string | null;
   readonly ready: boolean;
   readonly revision: number;
-  /** Only a `primary` cluster accepts writes. Releases up to 0.3.0 do not report this. */
+  /** Only a `primary` cluster accepts writes. */
   readonly clusterRole?: 'primary' | 'giving' | 'standby' | 'fenced';
 }
 

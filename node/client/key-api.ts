@@ -37,20 +37,12 @@ export interface KeyPage {
   readonly next?: string;
 }
 
-/**
- * Where a URL has its key. The query passes any proxy unchanged, but replicas of release 0.1.0 accept only
- * the path.
- */
-export type KeyAddressing = 'query' | 'path';
-
 export class KeyApi {
   readonly #transport: Transport;
-  readonly #addressing: KeyAddressing;
   readonly #database: number;
 
-  constructor(transport: Transport, addressing: KeyAddressing = 'query', database = 0) {
+  constructor(transport: Transport, database = 0) {
     this.#transport = transport;
-    this.#addressing = addressing;
     this.#database = database;
   }
 
@@ -119,18 +111,14 @@ export class KeyApi {
   }
 
   #locate(key: Bytes, parameters?: readonly string[]): Pick<ApiRequest, 'path' | 'slot'> {
-    const path = pathInDatabase(keyPath(key, this.#addressing, parameters), this.#database);
+    const path = pathInDatabase(keyPath(key, parameters), this.#database);
     return { path, slot: slotOf(key, this.#database) };
   }
 }
 
-export function keyPath(key: Bytes, addressing: KeyAddressing, parameters: readonly string[] = []): string {
-  const encoded = percentEncode(key);
-  // URL parsers remove the segments `.` and `..` from a path.
-  if (addressing === 'query' || /^\.{0,2}$/.test(encoded))
-    return [`/v1/kv?key=${encoded}`, ...parameters].join('&');
-  const path = `/v1/kv/${encoded.replaceAll('/', '%2f')}`;
-  return parameters.length === 0 ? path : `${path}?${parameters.join('&')}`;
+/** Unlike a path, a query passes any proxy unchanged. */
+export function keyPath(key: Bytes, parameters: readonly string[] = []): string {
+  return [`/v1/kv?key=${percentEncode(key)}`, ...parameters].join('&');
 }
 
 function preconditionHeader(revision: number | undefined): Record<string, string> {

@@ -63,8 +63,8 @@ function row({ id }) {
       setText(waits, next.waitsFor.join('; ') || 'nothing');
       setText(lag, next.lagSlots === undefined ? '–' : counted(next.lagSlots, 'slot'));
       setText(link, linkText(next));
-      memory.show(report?.usage?.memoryBytes, report?.usage?.memoryLimitBytes);
-      disk.show(report?.usage?.diskUsedBytes, report?.usage?.diskTotalBytes);
+      memory.show(report?.usage.memoryBytes, report?.usage.memoryLimitBytes);
+      disk.show(report?.usage.diskUsedBytes, report?.usage.diskTotalBytes);
       setText(release, report === undefined ? '–' : report.release);
       setText(uptime, report === undefined ? '' : `up for ${lapse(report.uptimeMs)}`);
     },
@@ -81,7 +81,7 @@ function setWords(element, words) {
   element.replaceChildren(...words.map((word) => (word === ' ' ? word : make('span', {}, word))));
 }
 
-/** Releases before 0.3.0 report no usage. @param {string} label */
+/** @param {string} label */
 function usageCell(label) {
   const [used, total] = [make('span'), make('small')];
   return {

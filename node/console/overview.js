@@ -114,7 +114,7 @@ function leading(/** @type {FeedMessage} */ { replicas, leader, here }) {
 function quotaText(frame) {
   const { data, usage } = leading(frame);
   const quota = data.quotaBytes === 0 ? 'no quota' : `quota: ${size(data.quotaBytes)}`;
-  const isExempt = usage !== undefined && !usage.budgetEnforced && usage.safeQuotaBytes > 0;
+  const isExempt = !usage.budgetEnforced && usage.safeQuotaBytes > 0;
   return isExempt ? `${quota}; safe: ${size(usage.safeQuotaBytes)}` : quota;
 }
 

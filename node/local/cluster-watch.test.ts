@@ -3,7 +3,15 @@ import { test } from 'node:test';
 import { allReady, leaderOf, type ClusterStatus } from './cluster-watch.ts';
 
 function replica(id: string, leader: string | undefined, ready = true): ClusterStatus[number] {
-  return { id, role: id === leader ? 'leader' : 'follower', leader, ready, unreadyReasons: [], version: 7 };
+  return {
+    id,
+    role: id === leader ? 'leader' : 'follower',
+    leader,
+    ready,
+    unreadyReasons: [],
+    version: 7,
+    supports: 7,
+  };
 }
 
 test('leaderOf() requires that a majority knows the leader', () => {

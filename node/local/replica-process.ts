@@ -81,7 +81,7 @@ export class ReplicaProcess {
     assert(this.#child === undefined, 'one process for each replica');
     const child = spawn(process.execPath, this.#options.command, {
       detached: true,
-      // The logs are read by a person. Older releases ignore the variable.
+      // The logs are read by a person.
       env: {
         PAXOSKV_LOG_FORMAT: 'text',
         ...allocatorSettings(this.#options.command),

@@ -26,7 +26,6 @@ import { CommandFailure } from '../lib/cli/failure.ts';
 import { Output } from '../lib/cli/output.ts';
 import { PROCESS_STREAMS } from '../lib/cli/process-output.ts';
 import { type Ownership, rangeText, type SplitTarget } from '../lib/sharding/ownership.ts';
-import { SINCE } from '../src/paxos/cluster-version.ts';
 import { nextGrowth } from '../src/replication/plan/growth.ts';
 import { mayDiscard, STALL_MS_MAX } from '../src/replication/plan/next-split-step.ts';
 import { type LocalOptions, shardAddresses, shardPortBase } from './options.ts';
@@ -144,7 +143,6 @@ export class ShardDriver {
 
   async #enable(group: Group): Promise<Progress> {
     if (this.#goal === undefined) return [];
-    if (group.status.version < SINCE.replication) return 'the cluster version has not been raised yet';
     writeShardGoal(this.#options.directory, this.#goal);
     const failure = await attempt(enableSharding(group, this.#endpoints(0), this.#signal));
     if (!(failure instanceof Error)) return undefined;

@@ -1,4 +1,4 @@
-/** An upgrade from the real release 0.2.0 is visible while it is incomplete. */
+/** An upgrade from the real release 0.6.0 is visible while it is incomplete. */
 import assert from 'node:assert/strict';
 import { rmSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
@@ -11,10 +11,10 @@ import { releaseNamed, sourcesMissing, programsOf } from '../testing/releases.ts
 import { prometheusMissing } from './testing/real-prometheus.ts';
 import { watchedCluster } from './testing/watched-cluster.ts';
 
-const release = releaseNamed('0.2.0');
+const release = releaseNamed('0.6.0');
 const skip = prometheusMissing() || sourcesMissing(release);
 
-test('paxosctl status and PaxosKVVersionsDiffer show an upgrade from 0.2.0', { skip }, async (t) => {
+test('paxosctl status and PaxosKVVersionsDiffer show an upgrade from 0.6.0', { skip }, async (t) => {
   const directory = temporaryDirectory(t, 'upgrade');
   const program = path.join(directory, 'replica.ts');
   symlinkSync(programsOf(release).replica, program);
@@ -32,8 +32,7 @@ test('paxosctl status and PaxosKVVersionsDiffer show an upgrade from 0.2.0', { s
   };
 
   await upgrade(0);
-  // Release 0.2.0 reports itself as 0.1.0.
-  assert.deepEqual(await releases(), ['0.1.0', '0.1.0', PAXOSKV_VERSION]);
+  assert.deepEqual(await releases(), ['0.6.0', '0.6.0', PAXOSKV_VERSION]);
   await prometheus.fires('PaxosKVVersionsDiffer');
 
   await upgrade(1);

@@ -29,7 +29,16 @@ test('the replicator stops when sharding is enabled, and starts again for a late
       ...changes,
     };
     pairing.observe([
-      { id: 'a', role: 'leader', leader: 'a', ready: true, unreadyReasons: [], version: 7, replication },
+      {
+        id: 'a',
+        role: 'leader',
+        leader: 'a',
+        ready: true,
+        unreadyReasons: [],
+        version: 7,
+        supports: 7,
+        replication,
+      },
     ]);
   };
   const peerEndpoints = [`http://127.0.0.1:${await freePort()}`];

@@ -19,12 +19,6 @@ import { RealCluster } from '../testing/real-cluster.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 import type { RespConnection } from '../testing/resp-connection.ts';
 
-const VERSION_6 = { PAXOSKV_MAX_CLUSTER_VERSION: '6' };
-const LOSSES = [
-  /warning: the IDMP settings .* left out, because the cluster version is below 7/,
-  /warning: entries that XNACK/,
-];
-
 interface Target {
   readonly cluster: RealCluster;
   readonly ours: RespConnection;
@@ -32,8 +26,8 @@ interface Target {
   readonly ctl: (line: string) => Promise<Said>;
 }
 
-async function startTarget(t: TestContext, environment: Record<string, string> = {}): Promise<Target> {
-  const cluster = await RealCluster.start(t, 1, { environment });
+async function startTarget(t: TestContext): Promise<Target> {
+  const cluster = await RealCluster.start(t, 1);
   const directory = temporaryDirectory(t, 'streams');
   const ctl = async (line: string): Promise<Said> =>
     succeeded(await paxosctlAt(cluster, [0], line.split(' '), { cwd: directory }));
@@ -46,12 +40,11 @@ async function migrate(
   { cluster, ours, ctl }: Target,
   reference: Reference,
   [before, after]: readonly ((redis: RespConnection) => Promise<void>)[],
-  options = '',
 ): Promise<string> {
   const port = await startReference(t, reference, ['--repl-diskless-sync-delay', '0']);
   const redis = await connectTo(t, port);
   await before?.(redis);
-  const line = `import --from redis://127.0.0.1:${port}${options}`;
+  const line = `import --from redis://127.0.0.1:${port}`;
   const started = Promise.withResolvers<() => void>();
   const following = paxosctlAt(cluster, [0], line.split(' '), {
     onStart: (child) => started.resolve(() => void child.kill('SIGINT')),
@@ -103,30 +96,6 @@ for (const reference of ['Redis 8', 'Redis 8.6'] as const) {
     for (const check of checks) await check();
   });
 }
-
-test('a cluster of version 6 gets the entries only if it may lack the rest', needs('Redis 8'), async (t) => {
-  const target = await startTarget(t, VERSION_6);
-  const { ours, ctl } = target;
-  const checks: (() => Promise<void>)[] = [];
-  let port = 0;
-  const write = (when: string) => async (redis: RespConnection) => {
-    const ids = await writeMessages(redis, `messages:${when}`);
-    await writeReleases(redis, `jobs:${when}`);
-    checks.push(
-      () => assertEntries(ours, `messages:${when}`, ids),
-      () => assertPending(ours, `jobs:${when}`),
-    );
-    port = Number(((await ask(redis, 'CONFIG GET port')) as string[])[1]);
-  };
-  const live = await migrate(t, target, 'Redis 8', [write('early'), write('later')], ' --allow-incomplete');
-  for (const check of checks) await check();
-  await ask(ours, 'FLUSHALL');
-  const line = `import --from redis://127.0.0.1:${port} --once`;
-  await assert.rejects(ctl(line), /would be incomplete.*cluster version is below 7/);
-  const once = await ctl(`${line} --allow-incomplete --existing replace`);
-  for (const check of checks) await check();
-  for (const said of [live, once.error]) for (const loss of LOSSES) assert.match(said, loss);
-});
 
 test('an RDB file and restore-keys keep the state of streams', async (t) => {
   const { ours, ctl } = await startTarget(t);

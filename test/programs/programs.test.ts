@@ -32,9 +32,7 @@ const RESTART_MS_MAX = 180_000;
 const RUSH_MS = 400;
 
 const wanted = new RegExp(process.env['PAXOSKV_TEST_PROGRAMS'] ?? '', 'i');
-/** The replicas inherit this setting. */
-const versionMax = Number(process.env['PAXOSKV_MAX_CLUSTER_VERSION'] || Infinity);
-const programs = PROGRAMS.filter(({ name, since = 1 }) => wanted.test(name) && since <= versionMax);
+const programs = PROGRAMS.filter(({ name }) => wanted.test(name));
 assert(programs.length > 0, `PAXOSKV_TEST_PROGRAMS: no program's name matches ${wanted.source}`);
 const skipped = await installAll(programs.map(({ language }) => language));
 

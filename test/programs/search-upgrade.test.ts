@@ -23,10 +23,8 @@ const release = releaseNamed('0.4.0');
 const skip = (await installAll([PROGRAMS.language])).get(PROGRAMS.language) ?? sourcesMissing(release);
 
 test("the Valkey store of LangGraph and Redis OM's hashes survive an upgrade", { skip }, async (t) => {
-  const older = programsOf(release);
-  const mixed = await MixedCluster.start(t, 3, older.replica);
+  const mixed = await MixedCluster.start(t, 1, programsOf(release).replica);
   const { cluster } = mixed;
-  const gateway = await RealGateway.start(cluster, { t, program: [process.execPath, older.gateway] });
   const { redisPort } = cluster.address(0);
   let records = 0;
   const ask = async (application: JudgingApplication): Promise<Found> => {
@@ -37,21 +35,14 @@ test("the Valkey store of LangGraph and Redis OM's hashes survive an upgrade", {
     const application = new JudgingApplication(t, PROGRAMS, port);
     return await ask(application).finally(() => application.stop());
   };
-  const running = new JudgingApplication(t, PROGRAMS, gateway.port);
-  const before = await ask(running);
+  const before = await askAfterRestart(redisPort);
   assert.deepEqual(Object.keys(before.scores).toSorted(), ['embedded', 'plain']);
 
-  await t.test('they behave as before while the replicas are upgraded', async () => {
-    for (const index of cluster.indexes) {
-      const [found] = await Promise.all([ask(running), mixed.restart(index, REPLICA_PROGRAM)]);
-      assert.deepEqual(found, before);
-      if (index === 0) assert.deepEqual(await askAfterRestart(redisPort), before);
-    }
-    await mixed.finishUpgrade();
-    assert.deepEqual(await ask(running), before);
-  });
+  await mixed.restart(0, REPLICA_PROGRAM);
+  await mixed.finishUpgrade();
+  const gateway = await RealGateway.start(cluster, { t });
 
-  await t.test('they behave as before when they are restarted afterwards', async () => {
+  await t.test('they behave as before after the upgrade', async () => {
     for (const port of [redisPort, gateway.port]) assert.deepEqual(await askAfterRestart(port), before);
   });
 

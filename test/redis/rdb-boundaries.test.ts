@@ -100,17 +100,3 @@ for (const { name, program, skip, target, summary } of SERVERS) {
     await assertSameContents(theirs, ours);
   });
 }
-
-test('dump-format takes no target that a replica of release 0.4.0 would ignore', async (t) => {
-  const cluster = await RealCluster.start(t, 1, { environment: { PAXOSKV_MAX_CLUSTER_VERSION: '5' } });
-  const ours = await connectTo(t, cluster.address(0).redisPort);
-  assert.equal(await call(ours, 'CONFIG', 'SET', 'dump-format', 'valkey'), 'OK');
-  for (const target of ['redis-8.6', 'Valkey-9.0']) {
-    assert.match((await ours.ask('CONFIG', 'SET', 'dump-format', target)) ?? '', /older release/);
-    assert.match(
-      (await paxosctlAt(cluster, [0], ['config', 'set', 'dump-format', target])).error,
-      /older release/,
-    );
-  }
-  assert.deepEqual(await call(ours, 'CONFIG', 'GET', 'dump-format'), ['dump-format', 'valkey']);
-});

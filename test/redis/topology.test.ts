@@ -41,7 +41,7 @@ test('the replicas are one standalone server, unless another topology is set', a
   for (const port of ports) assert.equal(await askOnce(port, 'SET key value'), '+OK\r\n');
 
   await askOnce(first, 'CONFIG SET replication-topology multi-master');
-  await poll('the topology of release 0.3.0 is back', () => listsOthers());
+  await poll('the replica lists the others again', () => listsOthers());
 });
 
 test('Sentinel lists replicas that confirm their role, and announces their loss and return', async (t) => {

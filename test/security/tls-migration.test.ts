@@ -60,7 +60,7 @@ test('TLS is turned on and off under load, with a quorum throughout', { skip }, 
   const authority = new Authority(t);
   const { plaintext, both, tlsOnly } = stagesOf(authority);
   // On the way there the replicas without TLS are of an earlier release, and on the way back of this one.
-  const earlier = releaseNamed('0.2.0');
+  const earlier = releaseNamed('0.6.0');
   const program = sourcesMissing(earlier) === false ? { program: programsOf(earlier).replica } : {};
   const cluster = await RealCluster.start(t, 3, { access: plaintext, drainTime: '0s', ...program });
   const load = new Load(t, cluster, 1);

@@ -110,15 +110,6 @@ describe('a join without the other shards', { concurrency: 3 }, () => {
     await assertOneOwner(t, [joined, forgotten], { a: 'kept' });
   });
 
-  test('stops a shard at cluster version 5, which cannot log a fence', async (t) => {
-    const [joined, forgotten] = await forgetShard(t, { environment: { PAXOSKV_MAX_CLUSTER_VERSION: '5' } });
-    await assertNeverServes(t, forgotten);
-    const { version, isSuspended } = await forgotten.replication();
-    assert.deepEqual([version, isSuspended], [5, true]);
-    await assertReported([joined, forgotten]);
-    assertFails(await join([joined, forgotten], '--reinstate', '--wait=8s'), 4, /--max-cluster-version/);
-  });
-
   test('fences nothing if it is a restore drill at the address of one live replica', async (t) => {
     const [cluster, restore] = await splitAfterBackup(t, { replicas: 3 });
     const [first, second] = [cluster.shard(0).cluster, cluster.shard(1)];

@@ -161,17 +161,3 @@ test('with two shards, paxosctl covers both, and names the gateways that are slo
   for (const { out, error } of (await Promise.all(asked)).map(succeeded))
     assert.match(out + error, /through the gateway node-7 are slowed, because pipeline-order is connection/);
 });
-
-test('the settings of gateways are refused before cluster version 6', async (t) => {
-  const cluster = await RealCluster.start(t, 1, { environment: { PAXOSKV_MAX_CLUSTER_VERSION: '5' } });
-  const client = await open(t, cluster.address(0).redisPort, 'admin');
-  for (const change of ['cross-slot-commands refuse', 'cross-slot-commands divide', 'pipeline-order slot'])
-    assert.match(
-      (await client.ask('CONFIG', 'SET', ...change.split(' '))) ?? '',
-      /^-CLUSTERDOWN .*older release/,
-    );
-  const { out } = await paxosctlAt(cluster, [0], ['config', 'get', 'cross-slot-commands']);
-  assert.match(out, /^cross-slot-commands +refuse +default$/m);
-  await client.ask('MGET', 'a', 'b');
-  assert.deepEqual(rowsOf(await check(cluster, '--output=json'), 'admin'), ['cross-slot mget redis 1']);
-});

@@ -14,7 +14,7 @@ import { SteadyJobs } from '../testing/standby-jobs.ts';
 import { MixedCluster } from '../upgrade/testing/mixed-cluster.ts';
 import { replyOf, staleValue } from './testing/single-requests.ts';
 
-const RELEASE = releaseNamed('0.3.0');
+const RELEASE = releaseNamed('0.6.0');
 const JOBS = THOROUGH ? 2_000 : 300;
 const VALUE_BYTES = (THOROUGH ? 100 : 10) * 2 ** 20;
 const CACHED_KEYS = 3_000;

@@ -9,13 +9,18 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { TestContext } from 'node:test';
 import { type AdminAnswer, AdminClient } from '../../node/local/admin-client.ts';
-import { allReady, clusterStatus, leaderOf } from '../../node/local/cluster-watch.ts';
+import { EMPTY_FIGURES } from '../../node/lib/admin-api/testing/empty-figures.ts';
+import { allReady, leaderOf } from '../../node/local/cluster-watch.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import type { ReplicaProcessEvent } from '../../node/local/replica-process.ts';
 import { REPLICA_PROGRAM, Supervisor } from '../../node/local/supervisor.ts';
 import type { Capacity } from '../../node/lib/admin-api/capacity.ts';
 import type { Divergence } from '../../node/lib/admin-api/divergence.ts';
-import { compareBallotTexts, type ReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
+import {
+  compareBallotTexts,
+  parseReplicaStatus,
+  type ReplicaStatus,
+} from '../../node/lib/admin-api/replica-status.ts';
 import { type CredentialFiles, NO_CREDENTIALS } from '../../node/src/process/options/credential-options.ts';
 import type { Addresses } from '../../node/src/paxos/configuration.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
@@ -284,10 +289,21 @@ export class RealCluster {
     await poll(
       () => `all replicas are ready (${states().join('; ')})`,
       async () => {
-        status = await clusterStatus(this.addresses, this.#client);
+        status = await this.#statuses();
         return allReady(status) && lastingLeaderOf(status) !== undefined;
       },
       deadlineMs,
+    );
+  }
+
+  /** Unlike the product's parser, this also accepts the releases before 0.6.0, whose data must still open. */
+  async #statuses(): Promise<(ReplicaStatus | undefined)[]> {
+    return await Promise.all(
+      this.addresses.map(async (addresses) => {
+        const answer = await this.#client.get(addresses, '/v1/status');
+        if (answer?.code !== 200) return undefined;
+        return parseReplicaStatus({ supports: 0, ...(answer.body as object), ...EMPTY_FIGURES });
+      }),
     );
   }
 
@@ -301,9 +317,7 @@ export class RealCluster {
 
   /** Index of the replica that a majority calls the leader, once its election is over. */
   async leader(): Promise<number> {
-    return await poll('somebody leads', async () =>
-      lastingLeaderOf(await clusterStatus(this.addresses, this.#client)),
-    );
+    return await poll('somebody leads', async () => lastingLeaderOf(await this.#statuses()));
   }
 
   /** Waits until all replicas have applied the same slots, and asserts that their states are the same. */

@@ -115,7 +115,6 @@ export function logPieceOf(
   from: Slot,
   { status, headers, body }: HttpResponse,
 ): LogPiece | undefined {
-  if (status === 404) throw refused(`${endpoint} runs a release that does not send its log`, 'upgrade it');
   if (status !== 200 && status !== 410) throw new Refusal(endpoint, problemOf(status, body));
   if (headers['paxoskv-cluster'] !== cluster) throw leftCluster(endpoint, cluster);
   if (status === 410) return undefined;

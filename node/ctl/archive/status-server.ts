@@ -24,8 +24,7 @@ export function statusServer(archiver: Archiver, host: string, tokens: SecretFil
       routes.use(refuseWhere((request) => refusedBrowser(request, terms)));
       routes.use(guard({ secrets: tokens, server: 'admin', open: OPEN, observer: undefined }));
       routes.get('/livez', ({ headers }, response) => {
-        // A header selects the readiness probe. Archivers of earlier releases ignore the header, whereas a
-        // probe of a separate route would always fail on them.
+        // A header selects the readiness probe.
         if (headers['paxoskv-probe'] === 'readiness' && !archiver.hasWorked())
           sendProblem(response, busy('this archiver has no backup and log yet: /v1/status shows why'));
         else sendJson(response, 200, { live: true });

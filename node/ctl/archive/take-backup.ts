@@ -5,7 +5,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ArchivedBackup, RunningBackup } from '../../lib/admin-api/archive-status.ts';
 import { Corruption, NodeError } from '../../lib/errors.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { ContentDigest } from '../../src/storage/snapshot/format/content-digest.ts';
 import { SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { type LoadedSnapshot, TrialLoad } from '../../src/storage/snapshot/trial-load.ts';
@@ -166,8 +165,7 @@ async function confirm(
   else if (agreeing === 0) {
     warn(
       `backup ${name} was loaded, but not compared with the data of the replicas: ` +
-        (answers[0]?.reason ??
-          `that needs cluster version ${SINCE.contentChecks} and a cluster that can write to its log`),
+        (answers[0]?.reason ?? 'that needs a cluster that can write to its log'),
     );
   }
   return agreeing;

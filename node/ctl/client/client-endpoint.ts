@@ -1,11 +1,12 @@
 /** Discovers the client ports of the replicas through their admin ports. Any replica accepts any request. */
+import { VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import type { Connections } from './connections.ts';
 import { type Endpoint, endpointOf } from './endpoint.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
-import { CommandFailure } from '../../lib/cli/failure.ts';
+import { CommandFailure, refused } from '../../lib/cli/failure.ts';
 import { Refusal } from './problem.ts';
-import { survey } from './cluster-status.ts';
+import { type Survey, survey } from './cluster-status.ts';
 
 export interface ClientEndpoint {
   readonly addresses: Addresses;
@@ -26,6 +27,7 @@ export async function clientEndpoints(connections: Connections): Promise<ClientE
       ...(problem === undefined ? {} : { problem }),
     });
   });
+  requireServedVersion(found);
   const endpoints = found.reached
     .filter(({ status }) => status.role !== 'stranger')
     .toSorted((a, b) => rank(b) - rank(a))
@@ -41,6 +43,16 @@ export async function clientEndpoints(connections: Connections): Promise<ClientE
     EXIT.unreachable,
     'none of the reachable replicas belongs to a cluster',
     'create one with paxosctl bootstrap; paxosctl status shows the replicas',
+  );
+}
+
+/** Replicas of release 0.6.0 are ready at older versions too, whose transactions and commands differ. */
+function requireServedVersion({ reached }: Survey): void {
+  const version = Math.max(...reached.map(({ status }) => status.version ?? 0));
+  if (version >= VERSION_SERVED_MIN || !reached.some(({ status }) => status.ready)) return;
+  throw refused(
+    `the cluster uses version ${version}, but this command needs ${VERSION_SERVED_MIN}`,
+    'run paxosctl upgrade finish, or use paxosctl 0.6.0',
   );
 }
 

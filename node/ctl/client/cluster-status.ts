@@ -3,6 +3,8 @@ import { newestLeader } from '../../lib/admin-api/leader.ts';
 import { type Loading, loadingText, parseLoading } from '../../lib/admin-api/loading.ts';
 import { MalformedResponse } from '../../lib/admin-api/response-fields.ts';
 import {
+  EARLIER_RELEASE_REMEDY,
+  EarlierRelease,
   type MemberStatus,
   parseReplicaStatus,
   type ReplicaStatus,
@@ -139,9 +141,19 @@ export async function statusOf(
     const loading = parseLoading(problem.members);
     throw loading === undefined ? new Refusal(endpoint, problem) : new StillLoading(endpoint, loading);
   } catch (error) {
+    if (error instanceof EarlierRelease) throw ofEarlierRelease(endpoint, error);
     if (!(error instanceof MalformedResponse)) throw error;
     throw noAdminPort(endpoint, `an invalid status (${error.message})`);
   }
+}
+
+export function ofEarlierRelease(endpoint: Endpoint, cause: EarlierRelease): CommandFailure {
+  return new CommandFailure(
+    EXIT.refused,
+    `cannot use ${endpoint}: ${cause.message}`,
+    EARLIER_RELEASE_REMEDY,
+    { cause },
+  );
 }
 
 function noAdminPort(endpoint: Endpoint, answer: string): CommandFailure {

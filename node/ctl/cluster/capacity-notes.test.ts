@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EMPTY_FIGURES } from '../../lib/admin-api/testing/empty-figures.ts';
 import { capacityNotes } from './capacity-notes.ts';
 
 const MIB = 1024 * 1024;
@@ -18,9 +19,8 @@ test('the notes give the data of the first replica, and the fullest memory and d
   const second = { ...USAGE, dataBytes: 0, memoryLimitBytes: 512 * MIB, diskUsedBytes: 900 * MIB };
   assert.deepEqual(
     capacityNotes([
-      { id: 'old' },
       { id: 'a', usage: USAGE, dataQuotaBytes: 36 * MIB },
-      { id: 'b', usage: second },
+      { id: 'b', usage: second, dataQuotaBytes: 0 },
     ]),
     [
       'Data: 12.0 MiB of a quota of 36.0 MiB',
@@ -28,7 +28,7 @@ test('the notes give the data of the first replica, and the fullest memory and d
       'Disk: 900 MiB of 1.0 GiB at the fullest replica, b',
     ],
   );
-  assert.deepEqual(capacityNotes([{ id: 'old' }]), []);
+  assert.deepEqual(capacityNotes([]), []);
 });
 
 test('the notes say when the safe quota is not enforced, and omit a disk of unknown size', () => {
@@ -40,7 +40,9 @@ test('the notes say when the safe quota is not enforced, and omit a disk of unkn
 });
 
 function refusing(cause: 'disk' | 'memory'): string[] {
-  return capacityNotes(['A', 'B'].map((id) => ({ id, writesRefused: { cause, message: `${id} refuses.` } })));
+  return capacityNotes(
+    ['A', 'B'].map((id) => ({ ...EMPTY_FIGURES, id, writesRefused: { cause, message: `${id} refuses.` } })),
+  ).slice(1);
 }
 
 test('a refusal of the whole cluster is noted once, and a lack of memory for each replica', () => {

@@ -8,7 +8,7 @@ type Status = Pick<
   'id' | 'usage' | 'writesRefused' | 'unfinishedMigration' | 'dataQuotaBytes'
 >;
 
-/** Pass the leader first, whose figures are the most recent. Releases before 0.3.0 contribute nothing. */
+/** Pass the leader first, whose figures are the most recent. */
 export function capacityNotes(statuses: readonly Status[]): string[] {
   const migration = statuses[0]?.unfinishedMigration;
   return [
@@ -20,9 +20,9 @@ export function capacityNotes(statuses: readonly Status[]): string[] {
   ];
 }
 
-function dataNotes(statuses: readonly Status[]): string[] {
-  const { usage, dataQuotaBytes = 0 } = statuses.find((each) => each.usage !== undefined) ?? {};
-  if (usage === undefined) return [];
+function dataNotes([first]: readonly Status[]): string[] {
+  if (first === undefined) return [];
+  const { usage, dataQuotaBytes } = first;
   const { dataBytes, safeQuotaBytes, budgetEnforced } = usage;
   const quota = dataQuotaBytes === 0 ? ', no quota' : ` of a quota of ${bytesText(dataQuotaBytes)}`;
   const exemption =
@@ -39,7 +39,7 @@ function fullestNotes(
 ): string[] {
   return statuses
     .flatMap(({ id, usage }) => {
-      const [used, total] = usage === undefined ? [0, 0] : figuresOf(usage);
+      const [used, total] = figuresOf(usage);
       return total === 0 ? [] : [{ id, used, total }];
     })
     .toSorted((a, b) => b.used / b.total - a.used / a.total)

@@ -26,10 +26,9 @@ test('a replica is named as the wrong one only against a majority', () => {
 
 test('a difference in either digest counts, and contents that were not compared are not called the same', () => {
   const history = { id: 'r0', slot: 1, digest: 'x', reason: '' };
-  const stateOf = (one: 'same' | 'different' | 'unknown', other: typeof one | 'unsupported'): string =>
+  const stateOf = (one: 'same' | 'different' | 'unknown', other: typeof one): string =>
     combined({ ...history, state: one }, { state: other, digest: 'y', reason: '' }).state;
   assert.equal(stateOf('different', 'same'), 'different');
   assert.equal(stateOf('unknown', 'different'), 'different');
   assert.equal(stateOf('same', 'unknown'), 'unknown');
-  assert.equal(stateOf('same', 'unsupported'), 'same');
 });

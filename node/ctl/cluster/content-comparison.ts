@@ -3,8 +3,7 @@ import type { ContentAnswer } from './content-check.ts';
 import type { DigestVerdict } from './digest-comparison.ts';
 
 export interface ContentVerdict {
-  /** `unsupported`: the cluster version has no content checks. */
-  readonly state: DigestVerdict['state'] | 'unsupported';
+  readonly state: DigestVerdict['state'];
   readonly digest: string | undefined;
   readonly reason: string;
 }

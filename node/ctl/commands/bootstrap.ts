@@ -1,8 +1,8 @@
 /** `paxosctl bootstrap`: creates a cluster from unjoined replicas. */
 import { randomBytes } from 'node:crypto';
-import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
+import { EarlierRelease, type ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { firstVersionOf } from '../../lib/upgrade/first-version.ts';
+import { VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import type { Addresses } from '../../src/paxos/configuration.ts';
 import { sendWithRedirects } from '../client/admin-call.ts';
 import type { Command, Invocation } from '../cli/command.ts';
@@ -69,25 +69,32 @@ export const BOOTSTRAP: Command = {
   },
 };
 
-/** Returns undefined if it is unknown what a member supports. The cluster then starts with an old version. */
+/** Returns the highest version that all initial members are known to support and allow. */
 async function versionFor(
   { connections, output, signal }: Invocation,
   seed: Reached,
   members: readonly InitialMember[],
-): Promise<number | undefined> {
-  const ask = async (member: InitialMember): Promise<Pick<ReplicaStatus, 'supports' | 'versionMax'>> => {
-    if (member.id === seed.status.id) return seed.status;
+): Promise<number> {
+  const ask = async (member: InitialMember): Promise<number> => {
+    if (member.id === seed.status.id) return highestVersionOf(seed.status);
     try {
-      return await statusOf(connections, endpointOf(seed.endpoint, member, member.adminPort), signal);
+      return highestVersionOf(
+        await statusOf(connections, endpointOf(seed.endpoint, member, member.adminPort), signal),
+      );
     } catch (error) {
-      if (!(error instanceof CommandFailure) || signal.aborted) throw error;
+      if (!(error instanceof CommandFailure) || error.cause instanceof EarlierRelease || signal.aborted)
+        throw error;
       output.note(
         `The release of replica ${member.id} is unknown, because ${error.message}. When all members run, enable the newest cluster version with paxosctl upgrade finish.`,
       );
-      return {};
+      return VERSION_SERVED_MIN;
     }
   };
-  return firstVersionOf([seed.status, ...(await Promise.all(members.map(ask)))]);
+  return Math.min(highestVersionOf(seed.status), ...(await Promise.all(members.map(ask))));
+}
+
+function highestVersionOf({ supports, versionMax = supports }: ReplicaStatus): number {
+  return Math.max(VERSION_SERVED_MIN, Math.min(supports, versionMax));
 }
 
 function oneEndpoint(endpoints: readonly Endpoint[]): Endpoint {

@@ -21,7 +21,7 @@ const CONCURRENT_REQUESTS = 32;
 /** `text` is the prefix as the user typed it. Without `--yes`, this counts the keys and throws. */
 export async function deletePrefix(invocation: Invocation, prefix: Buffer, text: string): Promise<ExitCode> {
   const { connections, line, output, signal } = invocation;
-  const api = new KeyApi(new RetryingClient(connections, signal), 'query', databaseOf(line));
+  const api = new KeyApi(new RetryingClient(connections, signal), databaseOf(line));
   const progress = new Progress(output.streams, 'del');
   const isConfirmed = line.has('yes');
   let keys = 0;

@@ -60,7 +60,6 @@ class Exporter {
   }
 
   async add(database: number, items: readonly EntryJson[]): Promise<void> {
-    // The lines of database 0 have no such field, so that releases before 0.3.0 can import them.
     const db = database === 0 ? undefined : database;
     if (items.length > 0) this.databases.add(database);
     for (let start = 0; start < items.length; start += CONCURRENT_READS_MAX) {
@@ -198,7 +197,7 @@ export const EXPORT: Command = {
     try {
       await exporter.addMark('begin');
       for (const database of chosen) {
-        for await (const { items } of new KeyApi(client, 'query', database).pages(prefix, { values: true })) {
+        for await (const { items } of new KeyApi(client, database).pages(prefix, { values: true })) {
           await exporter.add(database, items);
           progress.show(undefined, counted(exporter.keys, 'key'));
         }

@@ -127,7 +127,7 @@ export const DEL: Command = {
 };
 
 function keyApi({ connections, line, signal }: Invocation): KeyApi {
-  return new KeyApi(new FailFastTransport(connections, signal), 'path', databaseOf(line));
+  return new KeyApi(new FailFastTransport(connections, signal), databaseOf(line));
 }
 
 /** `write` returns the revision of its change. A missing key or a failed condition is a negative result. */

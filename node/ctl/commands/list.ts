@@ -26,7 +26,7 @@ export const LIST: Command = {
   ],
   async run({ operands: [prefix = ''], line, output, connections, signal }): Promise<ExitCode> {
     let remaining = line.has('limit') ? line.integer('limit', 1, LIMIT_MAX) : Number.POSITIVE_INFINITY;
-    const keys = new KeyApi(new RetryingClient(connections, signal), 'query', databaseOf(line));
+    const keys = new KeyApi(new RetryingClient(connections, signal), databaseOf(line));
     for await (const { items } of keys.pages(parseKey(line, prefix))) {
       for (const item of items.slice(0, remaining)) {
         const type = line.has('types') ? `${item.type ?? 'string'}\t` : '';

@@ -4,9 +4,7 @@ import { EXIT, type ExitCode } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected, refused, throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { type Output, timeText } from '../../lib/cli/output.ts';
 import { InvalidInput } from '../../lib/errors.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
 import { isPermanent } from '../../src/replication/problems.ts';
-import { isNotable } from '../archive/archiver-clock.ts';
 import type { Destination } from '../archive/destination.ts';
 import { markPromotion } from '../archive/promotion-markers.ts';
 import type { Command, Invocation } from '../cli/command.ts';
@@ -161,12 +159,7 @@ async function promote(
 }
 
 function report(output: Output, status: ReplicationStatus, promoted: boolean): ExitCode {
-  const { cluster, promotion, version, timeMs } = status;
-  const leadMs = timeMs - Date.now();
-  if (promotion !== null && version < SINCE.standbyTimes && leadMs > 0 && isNotable(leadMs))
-    output.warn(
-      `the cluster's clock is ${Math.round(leadMs / 1_000)} s ahead of this machine's. At cluster version ${version}, the following time is by the cluster's clock, so it may be too late by at least that much`,
-    );
+  const { cluster, promotion } = status;
   const completeThrough = promotion === null ? null : timeText(promotion.completeThroughMs);
   output.result(
     { cluster, promoted, completeThrough },

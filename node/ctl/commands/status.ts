@@ -142,14 +142,14 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     reasons: status.unreadyReasons,
     release,
     version: version ?? null,
-    supports: status.supports ?? null,
+    supports: status.supports,
     endpoint,
     cluster: status.cluster ?? null,
     voter: found.members.find((member) => member.id === id)?.voter ?? false,
     revision,
     keys,
-    databases: status.databases ?? null,
-    usage: status.usage ?? null,
+    databases: status.databases,
+    usage: status.usage,
     writesRefused: status.writesRefused ?? null,
     replication: status.replication ?? null,
     digest,
@@ -157,7 +157,7 @@ function reachedRow(found: Survey, { endpoint, status }: Reached): Row {
     ...(status.unfinishedMigration !== undefined && { unfinishedMigration: status.unfinishedMigration }),
     ...(status.halt === undefined ? {} : { halt: status.halt }),
     ...(status.divergence === undefined ? {} : { divergence: status.divergence }),
-    ...((status.slowedGateways?.length ?? 0) > 0 && { slowedGateways: status.slowedGateways }),
+    ...(status.slowedGateways.length > 0 && { slowedGateways: status.slowedGateways }),
   };
 }
 

@@ -4,7 +4,6 @@ import { DIVERGENCE_REMEDY, divergenceText } from '../../lib/admin-api/divergenc
 import { counted } from '../../lib/counted.ts';
 import { NewerData, NodeError } from '../../lib/errors.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
-import { SINCE, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import { readDivergence } from '../../src/storage/divergence-mark.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import { DirectoryNotLocked, lockForReading } from '../../src/storage/files/lock.ts';
@@ -107,12 +106,6 @@ async function verifyRunning(invocation: Invocation): Promise<ExitCode> {
     );
     return EXIT.unknown;
   }
-  if (rows.some(({ contents }) => contents === 'unsupported')) {
-    output.warn(
-      `the stored data was not compared, only the commands and their replies: the cluster is on version ${versionOf(found)}, ` +
-        `and content checks need version ${SINCE.contentChecks}. Upgrade all replicas to release 0.3.0 or later`,
-    );
-  }
   for (const id of [...outvoted(verdicts), ...diverged.map((row) => row.id)])
     output.note(`The data of replica ${id} differs from that of the majority. ${DIVERGENCE_REMEDY}.`);
   if (rows.some(({ state }) => state === 'different')) return EXIT.no;
@@ -177,12 +170,13 @@ interface CheckedContents {
 async function checkContents(invocation: Invocation, found: Survey): Promise<CheckedContents> {
   const { connections, line, output, signal } = invocation;
   const replicas = joined(found);
-  const withoutCheck = (state: ContentVerdict['state'], reason: string): CheckedContents => ({
+  const withoutCheck = (reason: string): CheckedContents => ({
     slot: undefined,
-    verdicts: new Map(replicas.map(({ status }) => [status.id, { state, digest: undefined, reason }])),
+    verdicts: new Map(
+      replicas.map(({ status }) => [status.id, { state: 'unknown', digest: undefined, reason }]),
+    ),
   });
-  if (replicas.length === 0) return withoutCheck('unknown', '');
-  if (versionOf(found) < SINCE.contentChecks) return withoutCheck('unsupported', '');
+  if (replicas.length === 0) return withoutCheck('');
   const waitMs = line.durationMs('wait') ?? 0;
   const deadline = performance.now() + waitMs;
   const isLastAttempt = (): boolean => signal.aborted || performance.now() > deadline;
@@ -213,8 +207,7 @@ async function checkContents(invocation: Invocation, found: Survey): Promise<Che
         return { slot, verdicts: compareContents(new Map(answers), found.members.length === 1) };
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error;
-      if (isLastAttempt())
-        return withoutCheck('unknown', `the content check could not start: ${error.message}`);
+      if (isLastAttempt()) return withoutCheck(`the content check could not start: ${error.message}`);
     }
     await Promise.allSettled([pause(POLL_MS, undefined, { signal })]);
   }
@@ -222,11 +215,6 @@ async function checkContents(invocation: Invocation, found: Survey): Promise<Che
 
 function joined({ reached }: Survey): Reached[] {
   return reached.filter(({ status }) => status.role !== 'stranger');
-}
-
-/** The cluster version never falls, so the highest one is the newest. */
-function versionOf(found: Survey): number {
-  return Math.max(VERSION_OLDEST, ...joined(found).map(({ status }) => status.version ?? VERSION_OLDEST));
 }
 
 // --- Directories ----------------------------------------------------------------------------------

@@ -23,8 +23,8 @@ export async function liveIndexes(
   const client = new RetryingClient(connections, signal);
   const { reached } = await client.repeat(() => survey(connections, signal));
   const [newest] = reached.toSorted((left, right) => right.status.applied - left.status.applied);
-  const dialect = newest?.status.search?.defaultDialect ?? INITIAL_DIALECT;
-  if (reached.every(({ status }) => (status.search?.count ?? 0) === 0)) return { indexes: [], dialect };
+  const dialect = newest?.status.search.defaultDialect ?? INITIAL_DIALECT;
+  if (reached.every(({ status }) => status.search.count === 0)) return { indexes: [], dialect };
   // The parser of definitions would slow down the start of every other command.
   const { indexesOfCluster } = await import('../search/listed-indexes.ts');
   const session = new RedisSession(connections, client);

@@ -88,11 +88,6 @@ async function* chunksOf(socket: Socket, address: string, signal: AbortSignal): 
 
 function failureOf(address: string, message: string): CommandFailure {
   if (TRANSIENT.test(message)) return new CommandFailure(EXIT.unreachable, `${address} replied: ${message}`);
-  if (/^ERR (?:unknown command|REPLCONF rdb-target)/.test(message))
-    throw refused(
-      `${address} belongs to an older release, which cannot send an RDB file for this target`,
-      'run paxosctl backup FILE, and export that file with --from',
-    );
   throw refused(`${address} refused: ${message}`, message.startsWith('NOAUTH ') ? PASSWORD_HINT : undefined);
 }
 

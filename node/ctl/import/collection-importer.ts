@@ -10,7 +10,7 @@ import { type CollectionPart, CollectionSteps, type Step, VARIADIC } from '../re
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { identityOf, type ImportedKey, originOf } from '../records/import-lines.ts';
-import { NEWER_STREAM_COMMANDS, NewerStreams, newerStreamsProbe } from '../records/newer-streams.ts';
+import { LongMessages } from '../records/long-messages.ts';
 import { bytesOf } from '../redis/command-batch.ts';
 import type { ImportSessions } from './import-sessions.ts';
 import { hashTagFor } from './sharding/slot-tags.ts';
@@ -53,7 +53,7 @@ export interface Draft {
 export class CollectionImporter {
   readonly #sessions: ImportSessions;
   readonly #publish: Publisher;
-  readonly #newerStreams: NewerStreams;
+  readonly #longMessages: LongMessages;
   /** The collection that the next line continues. */
   #open: Draft | undefined;
   /** The collections whose commands are all queued or executed, by their final identity. */
@@ -63,7 +63,7 @@ export class CollectionImporter {
   #bytes = 0;
 
   constructor(sessions: ImportSessions, publish: Publisher, warn: (message: string) => void) {
-    this.#newerStreams = new NewerStreams(warn);
+    this.#longMessages = new LongMessages(warn);
     this.#sessions = sessions;
     this.#publish = publish;
   }
@@ -83,7 +83,7 @@ export class CollectionImporter {
     const draft = this.#open;
     draft.imported = imported;
     for (const step of draft.steps.of(part))
-      await (NEWER_STREAM_COMMANDS.has(step[0]) ? this.#queueNewer(draft, step) : this.#queue(draft, step));
+      if (!this.#longMessages.leavesOut(step)) await this.#queue(draft, step);
     if (part.more) return;
     this.#complete.set(identityOf(imported), draft);
     this.#open = undefined;
@@ -113,11 +113,6 @@ export class CollectionImporter {
 
   get #drafts(): Draft[] {
     return [...this.#complete.values(), ...(this.#open === undefined ? [] : [this.#open])];
-  }
-
-  async #queueNewer(draft: Draft, step: Step): Promise<void> {
-    const isSupported = await this.#sessions.supports(newerStreamsProbe(draft.imported.database, draft.key));
-    for (const adapted of this.#newerStreams.adapt(step, isSupported)) await this.#queue(draft, adapted);
   }
 
   async #queue(draft: Draft, [name, ...args]: Step): Promise<void> {

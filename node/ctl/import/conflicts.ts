@@ -155,7 +155,7 @@ async function firstExisting(
 async function firstOverHttp(server: RetryingClient, keys: readonly KeyName[]): Promise<KeyName | undefined> {
   const exists = async ({ database, key }: KeyName): Promise<boolean> => {
     try {
-      await new KeyApi(server, 'path', database).get(Buffer.from(key, 'latin1'));
+      await new KeyApi(server, database).get(Buffer.from(key, 'latin1'));
       return true;
     } catch (error) {
       // The key is absent (404), or holds a collection (409).

@@ -20,7 +20,6 @@ export class ImportSessions {
   readonly home: RedisSession;
   readonly #access: Access;
   readonly #shards: readonly (ReachedShard & { readonly sessions: readonly RedisSession[] })[];
-  readonly #supported = new Map<RedisSession, Map<string | undefined, boolean>>();
 
   /** A session connects when it is first used. Throws `CommandFailure`. */
   static async open(access: Access): Promise<ImportSessions> {
@@ -51,15 +50,6 @@ export class ImportSessions {
     if (owner === undefined)
       throw refused(`no shard serves hash slot ${route}`, 'see paxosctl shards status');
     return [owner.sessions[route % SESSIONS_PER_SHARD] as RedisSession];
-  }
-
-  /** See `RedisSession.supports`. The probe names a key, and each session is asked once for each command. */
-  async supports(probe: DatabaseCommand): Promise<boolean> {
-    const session = this.sessionsFor(keyRoute(probe))[0] as RedisSession;
-    const answers = this.#supported.get(session) ?? new Map<string | undefined, boolean>();
-    const isSupported = answers.get(probe[0]) ?? (await session.supports(probe));
-    this.#supported.set(session, answers.set(probe[0], isSupported));
-    return isSupported;
   }
 
   /** Throws `CommandFailure` if a split has added a shard, which a command for all shards may have missed. */

@@ -120,7 +120,7 @@ class JsonImporter {
     }
     const options = { expiresAtMs, ifRevision: replaces ? undefined : 0 };
     try {
-      const { created } = await new KeyApi(this.#server, 'path', database).put(
+      const { created } = await new KeyApi(this.#server, database).put(
         Buffer.from(key, 'latin1'),
         Buffer.from(value, 'latin1'),
         options,

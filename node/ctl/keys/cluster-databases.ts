@@ -7,7 +7,7 @@ import { isRefusal } from '../client/problem.ts';
 
 /**
  * Asks whether a database exists, with a linearizable read. The setting `databases` would not do: a replica
- * may show an old value, and it has no effect before cluster version 4.
+ * may show an old value.
  */
 export type DatabaseProbe = (database: number) => Promise<boolean>;
 
@@ -41,30 +41,21 @@ export class ClusterDatabases {
     if (await this.has(database)) return;
     const { length } = await this.all();
     const choose = 'choose one database with --database and --to-database';
-    const upgrade = length === 1 ? 'complete the upgrade of a cluster that has release 0.2.0, ' : '';
     throw refused(
       `the import needs database ${database}, but the cluster has only ${length === 1 ? 'database 0' : `databases 0 to ${length - 1}`}`,
-      database < DATABASES_MAX ? `${upgrade}run CONFIG SET databases ${database + 1}, or ${choose}` : choose,
+      database < DATABASES_MAX ? `run CONFIG SET databases ${database + 1}, or ${choose}` : choose,
     );
   }
 }
 
-/**
- * A probe for commands that only read. During an upgrade, it also finds databases that are empty and do not
- * accept writes yet.
- */
+/** A probe for commands that only read. */
 export function httpProbe(transport: Transport): DatabaseProbe {
   return async (database) => {
     try {
       await transport.read({ path: pathInDatabase('/v1/kv?limit=1', database) });
       return true;
     } catch (error) {
-      // A replica before 0.3.0 refuses the parameter itself, and its cluster has only database 0.
-      if (
-        isRefusal(error, 400) &&
-        (error.problem === 'no-such-database' || error.detail.includes('query parameter'))
-      )
-        return false;
+      if (isRefusal(error, 400) && error.problem === 'no-such-database') return false;
       throw error;
     }
   };

@@ -19,7 +19,7 @@ export class CollectionReader {
   constructor(transport: Transport, key: Bytes, limit = PAGE_ITEMS_MAX, database = 0) {
     this.#transport = transport;
     const parameters = ['elements=true', `limit=${Math.min(limit, PAGE_ITEMS_MAX)}`];
-    this.#path = pathInDatabase(keyPath(key, 'path', parameters), database);
+    this.#path = pathInDatabase(keyPath(key, parameters), database);
   }
 
   /** Returns undefined after the last page, or if the collection is gone. Throws `CommandFailure`. */

@@ -24,7 +24,6 @@ import {
 } from '../../src/kv/state/import-state.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
-import { newerStreamsProbe } from '../records/newer-streams.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 import type { RedisSession } from '../redis/redis-session.ts';
@@ -56,7 +55,7 @@ const POLL_MS = 10;
 export interface Checkpoint {
   readonly position: Position;
   readonly translator: TranslatorState;
-  /** The source database. Release 0.2.0 reads and writes this field, too, and knows only numbers. */
+  /** The source database. */
   readonly database: number | 'all';
   /** The database of the cluster, for a copy of one database. The default is 0. */
   readonly target?: number;
@@ -110,11 +109,6 @@ export class Copy {
       this.#session.repeatable(this.#atHome('HMGET', STATE_KEY, 'session', 'checkpoint')),
     );
     return state?.checkpoint;
-  }
-
-  /** Must be called before the first write. */
-  async hasNewerStreams(): Promise<boolean> {
-    return await this.#session.supports(newerStreamsProbe(this.#home, STATE_KEY));
   }
 
   /** From then on, the cluster refuses the writes of other clients to the chosen databases. */

@@ -11,7 +11,7 @@ import { bytesText } from '../../lib/cli/output.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { DatabaseChoice } from '../records/database-choice.ts';
 import type { ReportOmission } from '../records/incomplete-copy.ts';
-import { NewerStreams } from '../records/newer-streams.ts';
+import { LongMessages } from '../records/long-messages.ts';
 import { commandIn, type DatabaseCommand, databasesUsedBy } from '../redis/database-commands.ts';
 import { incompleteSearch } from '../search/incomplete-search.ts';
 import { type Checkpoint, choiceOf, type Copy, STATE_KEY } from './copy.ts';
@@ -97,17 +97,18 @@ export class Follower {
         `repeat --${SKIP_OPTION} with the file that lists them`,
       );
     const keys = await this.#check(found);
-    const streams = {
-      isSupported: await copy.hasNewerStreams(),
-      adapter: new NewerStreams(this.#parts.omit),
-    };
     const taken = found && (await copy.takeOver());
     // The previous paxosctl may have begun the switch in the meantime.
     if (taken?.isSwitching === true) {
       if (switches) return taken;
       throw switchHasBegun();
     }
-    this.#translator = new Translator(this.#choice, taken?.translator, skipped, streams);
+    this.#translator = new Translator(
+      this.#choice,
+      taken?.translator,
+      skipped,
+      new LongMessages(this.#parts.omit),
+    );
     this.#lacksSearch = taken?.lacksSearch === true;
     this.#lacksKeys = taken?.lacksKeys === true;
     for (;;) {
@@ -369,8 +370,7 @@ function continuedChoice(given: DatabaseChoice, found: Checkpoint): DatabaseChoi
     if (given === 'all') return given;
     throw refused('the cluster holds a copy of all databases', 'omit the database');
   }
-  // A copy of database 0 continues without an option, because release 0.2.0 needed none and may have started
-  // the copy.
+  // A copy of database 0 continues without an option.
   const choice = given === 'all' ? { source: undefined, target: 0 } : given;
   if ((choice.source ?? 0) === stored.source) return choice;
   throw refused(`the cluster holds a copy of database ${stored.source}`, 'specify that database');

@@ -1,8 +1,7 @@
 /** Translates the writes to streams that a Redis server sends to its replicas. */
 import { digestOf } from '../../src/kv/commands/stream/idempotence.ts';
 import { isDeletionPolicy } from '../../src/kv/commands/stream/references.ts';
-import type { Step } from '../records/collection-line.ts';
-import type { NewerStreams } from '../records/newer-streams.ts';
+import type { LongMessages } from '../records/long-messages.ts';
 import type { RedisCommand } from '../redis/redis-connection.ts';
 
 /** The options of `XADD` and `XTRIM` that are not passed on, with their number of words. */
@@ -16,14 +15,11 @@ const RECORD_IF_POSSIBLE = `local reply = redis.pcall('XIDMPRECORD', KEYS[1], AR
 if reply.err and (reply.err:find('No such message') or reply.err:find('IID already exists')) then return 0 end
 return reply`;
 
-export interface StreamTarget {
-  /** Whether the cluster has `NEWER_STREAM_COMMANDS`. */
-  readonly isSupported: boolean;
-  readonly adapter: NewerStreams;
-}
-
 /** Takes `XADD` or `XTRIM`. Returns undefined if the source has not sent the id of a new entry. */
-export function addOrTrimCommands(words: RedisCommand, target: StreamTarget): RedisCommand[] | undefined {
+export function addOrTrimCommands(
+  words: RedisCommand,
+  longMessages: LongMessages,
+): RedisCommand[] | undefined {
   const kept = [...words];
   let idempotence: string[] | undefined;
   let at = 2;
@@ -44,17 +40,15 @@ export function addOrTrimCommands(words: RedisCommand, target: StreamTarget): Re
   if (idempotence === undefined) return [kept];
   // `IDMP` accepts no explicit id, so the message is recorded separately.
   const [producer = '', message = digestOf(kept.slice(at + 1))] = idempotence;
-  return [kept, ...newerCommands(['XIDMPRECORD', key, producer, message, id], target)];
+  return [kept, ...recordCommands(['XIDMPRECORD', key, producer, message, id], longMessages)];
 }
 
-/** Takes one of `NEWER_STREAM_COMMANDS`. */
-export function newerCommands(
-  [name = '', key = '', ...args]: RedisCommand,
-  { isSupported, adapter }: StreamTarget,
+/** Takes `XIDMPRECORD`. */
+export function recordCommands(
+  [, key = '', ...args]: RedisCommand,
+  longMessages: LongMessages,
 ): RedisCommand[] {
-  return adapter
-    .adapt([name, ...args], isSupported)
-    .map(([adapted, ...rest]: Step) =>
-      adapted === 'XIDMPRECORD' ? ['EVAL', RECORD_IF_POSSIBLE, '1', key, ...rest] : [adapted, key, ...rest],
-    );
+  return longMessages.leavesOut(['XIDMPRECORD', ...args])
+    ? []
+    : [['EVAL', RECORD_IF_POSSIBLE, '1', key, ...args]];
 }

@@ -10,7 +10,7 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { quoted } from '../keys/json-bytes.ts';
 import { KeyCommands, loadCommand } from '../records/key-commands.ts';
-import { NEWER_STREAM_COMMANDS, NewerStreams } from '../records/newer-streams.ts';
+import { LongMessages } from '../records/long-messages.ts';
 import { type DatabaseChoice, targetOf } from '../records/database-choice.ts';
 import { commandIn, type DatabaseCommand, namedDatabases } from '../redis/database-commands.ts';
 import { librariesIn } from '../rdb/rdb-reader.ts';
@@ -24,7 +24,7 @@ import {
   withSkippedKeys,
   writesSkippedFilter,
 } from './skipped-commands.ts';
-import { addOrTrimCommands, newerCommands, type StreamTarget } from './stream-commands.ts';
+import { addOrTrimCommands, recordCommands } from './stream-commands.ts';
 
 /** A paxosctl that fails may not know that another one has completed the switch. */
 export const START_OVER =
@@ -62,15 +62,15 @@ export class Translator {
   state: TranslatorState;
   readonly #choice: DatabaseChoice;
   readonly #skipping: Skipping | undefined;
-  readonly #streams: StreamTarget;
+  readonly #longMessages: LongMessages;
 
   constructor(
     choice: DatabaseChoice,
     state: TranslatorState = { selected: 0, held: { keys: false, fields: false } },
     skipping?: Skipping,
-    streams: StreamTarget = { isSupported: true, adapter: new NewerStreams(() => undefined) },
+    longMessages = new LongMessages(() => undefined),
   ) {
-    this.#streams = streams;
+    this.#longMessages = longMessages;
     this.#skipping = skipping;
     this.#choice = choice;
     this.state = state;
@@ -149,12 +149,16 @@ export class Translator {
         return [['HDEL', key, ...words.slice(4)]];
       case 'XADD':
       case 'XTRIM': {
-        const commands = addOrTrimCommands(words, this.#streams);
+        const commands = addOrTrimCommands(words, this.#longMessages);
         if (commands === undefined) throw unfollowable(words, 'the source did not send the id of the entry');
         return commands;
       }
+      case 'XIDMPRECORD':
+        return recordCommands(words, this.#longMessages);
+      case 'XCFGSET':
+      case 'XNACK':
+        return [words];
       default:
-        if (NEWER_STREAM_COMMANDS.has(name)) return newerCommands(words, this.#streams);
         if (unsupportedTypeOf(words) !== undefined)
           throw new CommandFailure(
             EXIT.no,

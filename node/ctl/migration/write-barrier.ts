@@ -24,9 +24,7 @@ export class WriteBarrier {
   /** Throws `CommandFailure` if a replica would let clients write to the copy. */
   async require(): Promise<void> {
     if (this.#invocation.line.has(ALLOW_CLIENT_WRITES.name)) return;
-    const older = (await this.#gatekeepers()).find(
-      ({ status }) => (status.supports ?? 0) < SINCE.importGuards,
-    );
+    const older = (await this.#gatekeepers()).find(({ status }) => status.supports < SINCE.importGuards);
     if (older !== undefined)
       throw refused(
         `replica ${older.status.id} runs release ${older.status.release}, which accepts writes of clients that a live migration would overwrite`,
@@ -39,7 +37,7 @@ export class WriteBarrier {
     const { connections, signal } = this.#invocation;
     const outcomes = await Promise.allSettled(
       (await this.#gatekeepers())
-        .filter(({ status }) => status.ready && (status.supports ?? 0) >= SINCE.importGuards)
+        .filter(({ status }) => status.ready && status.supports >= SINCE.importGuards)
         .map(({ endpoint, status }) =>
           new ReplicaReader(connections, endpoint, status.cluster ?? '', signal).end(),
         ),

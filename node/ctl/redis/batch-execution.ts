@@ -2,8 +2,7 @@
  * Executes a batch in order and exactly once. If it exceeds a limit of the cluster, it is divided between its
  * units.
  */
-import { ROLLBACK_ON_ERROR, STOP_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
-import { TRANSACTION_TOO_LONG } from '../../src/kv/error-replies.ts';
+import { ROLLBACK_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import { CommandBatch } from './command-batch.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
@@ -22,9 +21,6 @@ const WITHOUT_REPLY =
 /** How `EXEC` reports an error after `PXKV.ROLLBACKONERROR`. It counts commands from 1. */
 const ROLLED_BACK = /^EXECABORT .*?, because its command (\d+) failed: (.*)$/s;
 
-const CUT_BY_CLUSTER =
-  'a transaction was applied in several parts, because the cluster stopped it at its work limit; from cluster version 4 on, transactions are applied whole';
-
 /** What to do with a unit that is too large for one transaction. */
 export interface SplitPolicy {
   /** If true, the unit is applied in several transactions instead of failing. */
@@ -40,7 +36,7 @@ export interface Range {
 
 /**
  * Commands that run before and after the commands of a part, in the same transaction. With a frame, an error
- * rolls back the transaction or, before cluster version 4, skips the rest of it.
+ * rolls back the transaction.
  */
 export interface Frame {
   readonly opening: readonly DatabaseCommand[];
@@ -111,12 +107,8 @@ export async function executeBatch(
     const inner = [...batch.boundaries].filter((index) => index > start && index < end);
     const execute = async (frame = NO_FRAME): Promise<Reply[]> => {
       const own = batch.commands.slice(start, end);
-      const onCut = (executed: number): void => {
-        const index = start + executed - frame.opening.length;
-        if (index > start && index < end && !batch.boundaries.has(index)) policy.warn(CUT_BY_CLUSTER);
-      };
       const run = (commands: readonly DatabaseCommand[]): Promise<Reply[]> =>
-        executeTransaction(session, frame, [...frame.opening, ...commands, ...frame.closing], onCut).catch(
+        executeTransaction(session, frame, [...frame.opening, ...commands, ...frame.closing]).catch(
           (error: unknown) => {
             if (!(error instanceof RolledBack)) throw error;
             const index = start + error.index - frame.opening.length;
@@ -201,35 +193,19 @@ function withoutReply(words: DatabaseCommand): DatabaseCommand {
     : words;
 }
 
-/**
- * Before version 4, a cluster executes a transaction up to its work limit and skips the rest. That cannot be
- * undone, so the rest follows at once in another transaction.
- */
 async function executeTransaction(
   session: RedisSession,
   frame: Frame,
   commands: readonly DatabaseCommand[],
-  onCut?: (executed: number) => void,
 ): Promise<Reply[]> {
-  const prefix =
-    frame === NO_FRAME ? [] : [[((await session.canRollBack()) ? ROLLBACK_ON_ERROR : STOP_ON_ERROR).name]];
-  const replies: Reply[] = [];
-  while (replies.length < commands.length) {
-    if (replies.length > 0) onCut?.(replies.length);
-    const answered = await session
-      .transaction([...prefix, ...commands.slice(replies.length)])
-      .catch((error: unknown) => {
-        if (!(error instanceof CommandFailure)) throw error;
-        if (replies.length === 0) throw asRollback(error, commands, prefix.length) ?? error;
-        // The caller must not take this for a transaction that changed nothing.
-        throw new CommandFailure(EXIT.unknown, `${error.message}; the transaction was applied in part`);
-      });
-    for (const reply of answered.slice(prefix.length)) {
-      if (reply instanceof ErrorReply && reply.message === TRANSACTION_TOO_LONG.message) break;
-      replies.push(reply);
-    }
+  if (commands.length === 0) return [];
+  const prefix = frame === NO_FRAME ? [] : [[ROLLBACK_ON_ERROR.name]];
+  try {
+    return (await session.transaction([...prefix, ...commands])).slice(prefix.length);
+  } catch (error) {
+    if (!(error instanceof CommandFailure)) throw error;
+    throw asRollback(error, commands, prefix.length) ?? error;
   }
-  return replies;
 }
 
 function asRollback(

@@ -1,7 +1,5 @@
 /** Executes transactions exactly once, through any reachable replica. */
-import { ROLLBACK_ON_ERROR } from '../../src/kv/commands/internal/exec.ts';
 import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
-import { OLDER_RELEASE } from '../../src/paxos/cluster-version.ts';
 import { REQUEST_BYTES_MAX } from '../../src/replica/request-limits.ts';
 import type { ClientEndpoint } from '../client/client-endpoint.ts';
 import type { Connections } from '../client/connections.ts';
@@ -47,7 +45,6 @@ export class RedisSession {
   #current: { readonly endpoint: ClientEndpoint; readonly connection: RedisConnection } | undefined;
   #id: string | undefined;
   #sequence = 0;
-  #canRollBack = false;
 
   /** With `shard`, the session uses the cluster port, and so only database 0. */
   constructor(connections: Connections, client: RetryingClient, shard?: ShardAccess) {
@@ -67,7 +64,7 @@ export class RedisSession {
     return await this.#ask([command], command.database);
   }
 
-  /** Whether a database exists and accepts writes. */
+  /** Whether a database exists. */
   async hasDatabase(database: number): Promise<boolean> {
     try {
       await this.repeatable(commandIn(database, ['DBSIZE']));
@@ -75,39 +72,7 @@ export class RedisSession {
       if (error instanceof CommandFailure && error.message.endsWith(NO_SUCH_DATABASE.message)) return false;
       throw error;
     }
-    // Reads succeed during an upgrade, too. Writes need cluster version 4, as a rollback does.
-    return database === 0 || (await this.canRollBack());
-  }
-
-  /**
-   * Whether the cluster accepts `PXKV.ROLLBACKONERROR`. Only a positive result is cached, because the cluster
-   * version can rise but never falls. The check uses a separate transaction: if a real transaction were
-   * refused, that would not prove that an earlier attempt at another replica was refused too.
-   */
-  async canRollBack(): Promise<boolean> {
-    this.#canRollBack ||= await this.#client.repeat<boolean>(async (endpoint) => {
-      const { connection, address } = await this.#connectTo(endpoint);
-      const replies = await connection.send([['MULTI'], [ROLLBACK_ON_ERROR.name], ['EXEC']]);
-      if (replies === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not respond`);
-      const message = replies.find((reply) => reply instanceof ErrorReply)?.message;
-      if (message === undefined) return true;
-      if (!TRANSIENT.test(message) || message.includes(OLDER_RELEASE)) return false;
-      return new CommandFailure(EXIT.unknown, `${address} replied: ${message}`);
-    });
-    return this.#canRollBack;
-  }
-
-  /** Whether the cluster version has a command. `probe` must change nothing, and may fail for another reason. */
-  async supports(probe: DatabaseCommand): Promise<boolean> {
-    return await this.#client.repeat<boolean>(async (endpoint) => {
-      const { connection, address } = await this.#connectTo(endpoint, probe.database);
-      const [reply] = (await connection.send([probe])) ?? [];
-      if (reply === undefined) return new CommandFailure(EXIT.unreachable, `${address} does not respond`);
-      const message = reply instanceof ErrorReply ? reply.message : '';
-      if (message.startsWith('ERR unknown command') || message.includes(OLDER_RELEASE)) return false;
-      if (!(await this.#isTransient(message))) return true;
-      return new CommandFailure(EXIT.unknown, `${address} replied: ${message}`);
-    });
+    return true;
   }
 
   /**

@@ -1,7 +1,11 @@
 /** Sends requests that are safe to repeat to whichever replica of a cluster answers them. */
 import type { IncomingMessage } from 'node:http';
 import type { HttpRequest, HttpResponse } from '../../lib/admin-api/http-client.ts';
-import { parseReplicaStatus, type ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
+import {
+  EarlierRelease,
+  parseReplicaStatus,
+  type ReplicaStatus,
+} from '../../lib/admin-api/replica-status.ts';
 import { readBody } from '../../lib/admin-api/response-body.ts';
 import { MalformedResponse } from '../../lib/admin-api/response-fields.ts';
 import { CommandFailure, isExpected, refused, unreachable } from '../../lib/cli/failure.ts';
@@ -10,7 +14,7 @@ import { type Endpoint, endpointOf, isSameEndpoint, without } from '../client/en
 import { jsonObject, problemOf, Refusal } from '../client/problem.ts';
 import { renewed } from '../client/renewed-connections.ts';
 import { requiresTls, schemeMismatch } from '../client/scheme-mismatch.ts';
-import type { Reached } from '../client/cluster-status.ts';
+import { ofEarlierRelease, type Reached } from '../client/cluster-status.ts';
 import { mostInformative } from './cannot-follow.ts';
 import { hedged, type Patience } from './hedging.ts';
 import { peerFailure, type PeerOption } from './peer-options.ts';
@@ -45,6 +49,7 @@ export function jsonOf<Result>(
   try {
     return parse(jsonObject(body));
   } catch (error) {
+    if (error instanceof EarlierRelease) throw ofEarlierRelease(endpoint, error);
     if (!(error instanceof MalformedResponse)) throw error;
     throw refused(`${endpoint} sent an invalid response: ${error.message}`, 'check that it is an admin port');
   }

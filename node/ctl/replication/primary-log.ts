@@ -25,9 +25,8 @@ const DIGESTS = object({ digests: listOf(DIGEST) });
 const HEARTBEAT_MS = 250;
 /** Each read costs both clusters a round of messages, so a standby that is current reads in batches. */
 const READ_INTERVAL_MS = 20;
-/** Release 0.3.0 neither waits for entries nor sends a digest with them, so it is polled for both. */
-const POLL_MS = 50;
-const DIGEST_POLL_MS = 1_000;
+/** A replica that answers without entries and without waiting is not asked more often than this. */
+const RETRY_MS = 50;
 /** A different history is a final verdict, so a primary's log must be too short for this long. */
 const SHORT_LOG_MS = 2_000;
 
@@ -66,14 +65,13 @@ export class PrimaryLog {
     const verified = new WeakSet<object>();
     let position: Position = start;
     let heartbeatAtMs = 0;
-    let digestAtMs = 0;
     let reading = NEVER;
     for (let waitMs = 0; ; waitMs = HEARTBEAT_MS) {
       const beganMs = performance.now();
       const replayed = this.#replayed();
       if (replayed?.primary === primary && replayed.slot > position.slot) position = replayed;
       const piece = await this.#readFrom(start, position.slot + 1, waitMs, signal);
-      const { entries, end, connection } = piece;
+      const { entries, end, digest, connection } = piece;
       if (!verified.has(connection) || (end?.last ?? Infinity) < position.slot) {
         await this.#requireSameHistory(position, start, piece, signal);
         verified.add(connection);
@@ -84,12 +82,7 @@ export class PrimaryLog {
       const through = position.slot;
       const isAtEnd = end !== undefined && end.last <= through;
       if (last !== undefined || performance.now() >= heartbeatAtMs) {
-        heartbeatAtMs = performance.now() + HEARTBEAT_MS - POLL_MS;
-        let { digest } = piece;
-        if (digest === undefined && isAtEnd && beganMs >= digestAtMs) {
-          digestAtMs = beganMs + DIGEST_POLL_MS;
-          digest = await this.#digestAt(through, piece, signal);
-        }
+        heartbeatAtMs = performance.now() + HEARTBEAT_MS - RETRY_MS;
         const completeThroughMs = isAtEnd ? Math.floor(end.timeMs) : 0;
         yield {
           primary,
@@ -101,7 +94,7 @@ export class PrimaryLog {
           primarySlot: Math.max(through, end?.last ?? 0),
         };
       }
-      const restMs = beganMs + (last === undefined ? POLL_MS : READ_INTERVAL_MS) - performance.now();
+      const restMs = beganMs + (last === undefined ? RETRY_MS : READ_INTERVAL_MS) - performance.now();
       if (restMs > 0 && (isAtEnd || last === undefined)) await pause(restMs, undefined, { signal });
     }
   }
@@ -127,8 +120,7 @@ export class PrimaryLog {
       parse: (answer) => {
         const piece = pieceOf(answer, primary, from);
         const { endpoint, connection, headers } = answer;
-        // Releases up to 0.4.0 do not say how long they have waited.
-        const waitedMs = Number(headers[WAITED_HEADER] ?? waitMs);
+        const waitedMs = Number(headers[WAITED_HEADER]);
         const readAtMs = Math.min(performance.now(), sentAtMs + waitedMs);
         if (piece !== undefined) return { ...piece, endpoint, connection, readAtMs };
         throw new CannotFollow(

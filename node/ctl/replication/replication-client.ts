@@ -10,7 +10,7 @@ import type {
 } from '../../lib/admin-api/replication.ts';
 import { refused } from '../../lib/cli/failure.ts';
 import { followableVersion } from '../../lib/upgrade/obstacles.ts';
-import { SINCE, VERSION } from '../../src/paxos/cluster-version.ts';
+import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { versionRequest } from '../cluster/member-requests.ts';
 import { CannotFollow } from './cannot-follow.ts';
 import { type Answer, type ClusterLink, jsonOf } from './cluster-link.ts';
@@ -78,7 +78,7 @@ export class ReplicationClient {
       if (answer.status === 404)
         throw refused(
           `${answer.endpoint} does not support switchovers and promotions`,
-          'check that it is an admin port, and upgrade the cluster if it runs release 0.3.0 or older',
+          'check that it is an admin port of PaxosKV 0.6.0 or later',
         );
       const status = jsonOf(answer, parseReplicationStatus);
       requireWanted(answer, status.cluster, isWanted);
@@ -135,7 +135,7 @@ export class ReplicationClient {
   ): Promise<StepOutcome> {
     const query = new URLSearchParams({ cluster });
     const latest = this.#latest;
-    if (latest !== undefined && latest.version >= SINCE.standbyTimes) {
+    if (latest !== undefined) {
       const own = { logTimeMs: latest.timeMs, atMs: this.#latestAtMs };
       const { logTimeMs, clockMs } = currentAtOf(fields.completeThroughMs, reading, own);
       query.set('currentLogTimeMs', String(logTimeMs));

@@ -29,8 +29,8 @@ export async function liveShards({ connections, signal }: Invocation): Promise<L
         const { leader } = await survey(own, signal);
         if (leader === undefined)
           return new CommandFailure(EXIT.unreachable, 'no leader is known', 'see paxosctl status');
-        const { cluster, chosen, usage, dataQuotaBytes = 0, databases = [] } = leader.status;
-        const roomBytes = Math.max(0, (dataQuotaBytes || Infinity) - (usage?.dataBytes ?? 0));
+        const { cluster, chosen, usage, dataQuotaBytes, databases } = leader.status;
+        const roomBytes = Math.max(0, (dataQuotaBytes || Infinity) - usage.dataBytes);
         return { shard, slots, cluster, chosen, roomBytes, databases };
       }),
     ),

@@ -101,7 +101,7 @@ async function findPrimary(connections: Connections, signal: AbortSignal): Promi
 
 function checkMemory({ usage }: ReplicaStatus, { memoryBytes, progress }: SeedTarget): void {
   // A primary can exceed its quota slightly. A replica of the same size can hold that too.
-  if (usage === undefined || memoryBytes >= usage.memoryLimitBytes) return;
+  if (memoryBytes >= usage.memoryLimitBytes) return;
   requireMemory(usage.dataBytes, memoryBytes);
   if (memoryBudget({ memoryBytes }).dataBytes >= usage.safeQuotaBytes) return;
   progress.warn(
@@ -148,7 +148,7 @@ async function copy(primary: Primary, endpoint: Endpoint, target: SeedTarget): P
   }
 }
 
-/** Returns the HTTP statuses of the replicas that respond. Release 0.3.0 ignores the request to retain. */
+/** Returns the HTTP statuses of the replicas that respond. */
 async function retainLog(
   { connections, replicas }: Primary,
   slot: number,
@@ -180,6 +180,6 @@ function trimmed(slot: number): CommandFailure {
   return new CommandFailure(
     EXIT.unreachable,
     `the primary trimmed its log beyond slot ${slot} during the copy, so the standby could not follow`,
-    'raise --standby-retention on the primary (release 0.3.0 lacks it), seed at a quieter time, or add --archive',
+    'raise --standby-retention on the primary, seed at a quieter time, or add --archive',
   );
 }

@@ -1,7 +1,7 @@
 /** Writes a backup into the directories of a new standby as it arrives, without loading the data. */
 import { throwIfInterrupted } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
-import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { VERSION_SERVED_MIN } from '../../src/paxos/cluster-version.ts';
 import type { Configuration, Member } from '../../src/paxos/configuration.ts';
 import type { ReplicationState } from '../../src/replication/state.ts';
 import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
@@ -86,10 +86,10 @@ export async function writeStandby(source: SeedSource, target: SeedTarget): Prom
   return { ...summaryOf(rewriter.header as SnapshotHeader), members, shard, bytes: rewriter.bytes };
 }
 
-/** The new cluster starts with the lowest version that it can have. Its replicator raises it when needed. */
+/** The new cluster starts with the lowest version at which it serves. Its replicator raises it when needed. */
 function standbyConfiguration({ configurations }: SnapshotHeader, members: readonly Member[]): Configuration {
   const configuration = bootstrapConfiguration(configurations.at(-1), members);
-  return { ...configuration, version: Math.max(configuration.version, SINCE.replication), removed: [] };
+  return { ...configuration, version: Math.max(configuration.version, VERSION_SERVED_MIN), removed: [] };
 }
 
 async function createReplicas(

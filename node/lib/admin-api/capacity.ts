@@ -52,12 +52,8 @@ function knownRefusal(value: unknown, place: Place): WritesRefused | undefined {
 }
 
 export const CAPACITY_FIELDS = {
-  /** Releases before 0.3.0 do not report this. */
-  usage: optional(USAGE),
-  /**
-   * Present while the replica refuses writes that add data, to any database. Releases before 0.3.0 do not
-   * report this.
-   */
+  usage: USAGE,
+  /** Present while the replica refuses writes that add data, to any database. */
   writesRefused: optional(knownRefusal),
   /** Present while a live migration from Redis keeps clients from writing. It is a complete sentence. */
   unfinishedMigration: optional(text),

@@ -1,7 +1,4 @@
-/**
- * The headers with which a standby reads `/v1/log/entries`. They are not query parameters, because release
- * 0.3.0 rejects unknown parameters but ignores unknown headers.
- */
+/** The headers with which a standby reads `/v1/log/entries`. */
 
 /** In a request: how many milliseconds to wait for the first entry. */
 export const WAIT_HEADER = 'paxoskv-wait-ms';

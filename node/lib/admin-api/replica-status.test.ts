@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EMPTY_FIGURES } from './testing/empty-figures.ts';
 import { MalformedResponse } from './response-fields.ts';
-import { parseReplicaStatus } from './replica-status.ts';
+import { EarlierRelease, parseReplicaStatus } from './replica-status.ts';
 
 const ID = '3f9a00c1d2e4';
 const ADDRESSES = {
@@ -13,10 +14,12 @@ const ADDRESSES = {
   adminPort: 5,
 };
 
-/** The answer of a follower, as release 0.1.0 sends it. */
+/** The answer of a follower, as release 0.6.0 sends it. */
 const FOLLOWER = {
-  release: '0.1.0',
-  version: 1,
+  ...EMPTY_FIGURES,
+  release: '0.6.0',
+  version: 7,
+  supports: 7,
   id: ID,
   cluster: 'd0b2'.repeat(8),
   role: 'follower',
@@ -52,7 +55,7 @@ const UNJOINED = {
   removed: [],
 };
 
-test('parseReplicaStatus() reads the answer of release 0.1.0, with undefined for null', () => {
+test('parseReplicaStatus() reads the answer of release 0.6.0, with undefined for null', () => {
   const [member] = FOLLOWER.members;
   assert.deepEqual(parseReplicaStatus(FOLLOWER), {
     ...FOLLOWER,
@@ -61,6 +64,13 @@ test('parseReplicaStatus() reads the answer of release 0.1.0, with undefined for
   });
   const { role, cluster, leader } = parseReplicaStatus(UNJOINED);
   assert.deepEqual([role, cluster, leader], ['stranger', undefined, undefined]);
+});
+
+test('parseReplicaStatus() names a release before 0.6.0, whatever else its answer lacks', () => {
+  assert.throws(
+    () => parseReplicaStatus({ release: '0.3.0', version: 4 }),
+    (error) => error instanceof EarlierRelease && error.release === '0.3.0',
+  );
 });
 
 test('parseReplicaStatus() ignores the fields of newer releases', () => {
@@ -110,15 +120,15 @@ test('parseReplicaStatus() reads the usage and a refusal, and ignores a cause th
     diskUsedBytes: 5,
     diskTotalBytes: 6,
   };
-  const older = parseReplicaStatus(FOLLOWER);
+  const plain = parseReplicaStatus(FOLLOWER);
   const writesRefused = { cause: 'disk', message: 'The disk is full.' };
   assert.deepEqual(parseReplicaStatus({ ...FOLLOWER, usage, writesRefused }), {
-    ...older,
+    ...plain,
     usage,
     writesRefused,
   });
   assert.deepEqual(
     parseReplicaStatus({ ...FOLLOWER, writesRefused: { cause: 'other', message: '' } }),
-    older,
+    plain,
   );
 });

@@ -1,10 +1,11 @@
 /**
  * The response to `GET /v1/status` on the admin port. paxosctl, the console, `npm start` and the operator all
- * use this parser. The replica may run an older or a newer release than they do.
+ * use this parser. The replica may run the previous release, or a newer one than they do.
  */
 import {
   boolean,
   listOf,
+  MalformedResponse,
   nullAsUndefined,
   number,
   object,
@@ -52,10 +53,10 @@ const MEMBER = object({
   connected: boolean,
   /** How many slots the member is behind the leader. Only the leader reports this. */
   lagSlots: nullAsUndefined(number),
-  /** Whether the member responds and its disk keeps up. Only a leader after release 0.3.0 reports this. */
+  /** Whether the member responds and its disk keeps up. Only the leader reports this. */
   caughtUp: optional(boolean),
   roundTripMs: nullAsUndefined(number),
-  /** As in the status of the member, according to its last hello. Releases before 0.6.0 do not report these. */
+  /** As in the status of the member, according to its last hello. */
   supports: optional(number),
   versionMax: optional(number),
 });
@@ -98,9 +99,9 @@ const REPLICA_STATUS = object({
   release: text,
   /** The feature level that the cluster has agreed on, or undefined until the replica has a configuration. */
   version: nullAsUndefined(number),
-  /** The highest cluster version of the replica's release. Releases before 0.6.0 do not report this. */
-  supports: optional(number),
-  /** The value of `--max-cluster-version`, if it is given. Releases before 0.6.0 do not report this. */
+  /** The highest cluster version of the replica's release. */
+  supports: number,
+  /** The value of `--max-cluster-version`, if it is given. */
   versionMax: optional(number),
   id: textMatching(REPLICA_ID),
   /** Only a leader reports this, while its upgrade is unfinished. Release 0.6.0 does not. */
@@ -123,50 +124,35 @@ const REPLICA_STATUS = object({
   durable: number,
   revision: number,
   keys: number,
-  /** The databases that have keys, in ascending order. Releases before 0.3.0 do not report this. */
-  databases: optional(listOf(DATABASE_SIZE)),
-  /**
-   * The number of search indexes, and the first of them. Releases up to 0.4.0 do not report this,
-   * and 0.5.0 has no default dialect.
-   */
-  search: optional(
-    object({ defaultDialect: optional(number), count: number, indexes: listOf(SEARCH_INDEX) }),
-  ),
+  /** The databases that have keys, in ascending order. */
+  databases: listOf(DATABASE_SIZE),
+  /** The number of search indexes, and the first of them. */
+  search: object({ defaultDialect: number, count: number, indexes: listOf(SEARCH_INDEX) }),
   /** The number of function libraries. Releases before 0.7.0 do not report this. */
   libraries: optional(number),
-  /** The data quota in effect, or 0 if there is none. Releases before 0.3.0 do not report this. */
-  dataQuotaBytes: optional(number),
+  /** The data quota in effect, or 0 if there is none. */
+  dataQuotaBytes: number,
   ...CAPACITY_FIELDS,
-  /** The settings that the operator manages, by name. They are absent before cluster version 4. */
+  /** The settings that the operator manages, by name. Release 0.6.0 omits them below cluster version 4. */
   managedSettings: optional(settingsByName),
-  /**
-   * The gateways that have told this replica in the last 15 s that `pipeline-order` slows pipelines down.
-   * Releases before 0.5.0 do not report this.
-   */
-  slowedGateways: optional(texts),
-  /** Some of the gateways of an earlier release that use this replica. It is absent before release 0.6.0. */
-  olderGateways: optional(texts),
-  /** The readers of this replica's log in the last five minutes. It is absent before release 0.6.0. */
-  logReaders: optional(listOf(LOG_READER)),
-  /**
-   * True if the replica's votes are limited because its data directory is a copy. Releases before 0.3.0 do
-   * not report this.
-   */
-  quarantined: optional(boolean),
+  /** The gateways that have told this replica in the last 15 s that `pipeline-order` slows pipelines down. */
+  slowedGateways: texts,
+  /** The readers of this replica's log in the last five minutes. */
+  logReaders: listOf(LOG_READER),
+  /** True if the replica's votes are limited because its data directory is a copy. */
+  quarantined: boolean,
   digest: DIGEST,
-  /**
-   * The digest of the newest content check. It is absent before the first check, and before release 0.3.0.
-   */
+  /** The digest of the newest content check. It is absent before the first check. */
   contents: optional(DIGEST),
   /** Set if the replica has stopped because it cannot apply an entry. */
   halt: optional(HALT),
   /** Set if the replica has stopped because a quorum has other data. */
   divergence: optional(DIVERGENCE),
-  /** A sentence for each peer with other data or another history. It is absent before release 0.6.0. */
-  differences: optional(texts),
+  /** A sentence for each peer with other data or another history. */
+  differences: texts,
   /**
    * The role of the cluster, as far as this replica has applied the log. It is absent while the replica
-   * belongs to no cluster, and up to release 0.3.0.
+   * belongs to no cluster.
    */
   replication: optional(REPLICATION_STATUS),
   ready: boolean,
@@ -181,12 +167,31 @@ const REPLICA_STATUS = object({
 });
 export type ReplicaStatus = Parsed<typeof REPLICA_STATUS>;
 
+export const EARLIER_RELEASE_REMEDY =
+  "use the programs of the cluster's own release, or upgrade the cluster as docs/operate/older-data.md describes";
+
+/** The replica runs a release before 0.6.0, with which this release does not work. */
+export class EarlierRelease extends MalformedResponse {
+  readonly release: string;
+
+  constructor(release: string) {
+    super(`it runs release ${release}, but this program needs 0.6.0 or later`);
+    this.release = release;
+  }
+}
+
+/** These do not say which cluster version they support. */
+const EARLIER_RELEASES = /^0\.[1-5]\./;
+const SENDER = object({ release: text, supports: optional(number) });
+
 /**
- * Requires all fields that release 0.1.0 sends, because the operator must not act on a partial response.
+ * Requires all fields that release 0.6.0 sends, because the operator must not act on a partial response.
  *
  * @throws {MalformedResponse}
  */
 export function parseReplicaStatus(response: unknown): ReplicaStatus {
+  const { release, supports } = parseResponse(SENDER, response);
+  if (supports === undefined && EARLIER_RELEASES.test(release)) throw new EarlierRelease(release);
   return parseResponse(REPLICA_STATUS, response);
 }
 

@@ -162,7 +162,7 @@ export const REPLICATION_STATUS = object({
   isSuspended: flag,
   /** The highest number of a handover that this cluster has declined, or 0. */
   declined: number,
-  /** Whether any key or hash field has an expiry time. Releases up to 0.4.0 do not report it. */
+  /** Whether any key or hash field has an expiry time. */
   hasTtls: optional(boolean),
   /** On a standby, the age of a handover in progress, whose `openedAtMs` is a log time of the primary. */
   handoverAgeMs: optional(number),

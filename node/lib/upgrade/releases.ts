@@ -12,9 +12,6 @@ const FIRST_RELEASES: ReadonlyMap<number, string> = new Map([
   [8, '0.7.0'],
 ]);
 
-/** Replicas and readers of the log that do not report what they support are older than release 0.6.0. */
-export const UNREPORTED_VERSION = 6;
-
 /** The fixes that take effect only at each cluster version. The changelog has the complete list. */
 const FIXES: ReadonlyMap<number, string> = new Map([
   [
@@ -26,11 +23,6 @@ const FIXES: ReadonlyMap<number, string> = new Map([
     'cursors no longer count as data or hold other clients, no script can write during a live migration, a divided MGET is atomic, and scripts and transactions refuse the negation of a field outside the schema',
   ],
 ]);
-
-/** The release that gateways need for `GATEWAY_FIXES`. */
-export const GATEWAY_RELEASE = '0.6.0';
-export const GATEWAY_FIXES =
-  'an undelivered job returns to its list, and WATCH and busy subscribers survive a failover';
 
 /** The oldest release that can run a cluster of this version. Undefined for a version of a later release. */
 export function firstReleaseWith(version: number): string | undefined {

@@ -1,9 +1,6 @@
 /** Tells people that an upgrade is unfinished, in paxosctl, the console and the status of a PaxosCluster. */
 import type { UpgradeProgress } from '../admin-api/upgrade-progress.ts';
-import { fixesBetween, firstReleaseWith, GATEWAY_FIXES, GATEWAY_RELEASE } from './releases.ts';
-
-/** A cluster with a gateway on every node has too many to name them all. */
-const NAMED_GATEWAYS_MAX = 3;
+import { fixesBetween, firstReleaseWith } from './releases.ts';
 
 /** Release 0.6.0, which supports the version before this one, waits for a request. */
 const FINISHES_BY_ITSELF_SINCE = 8;
@@ -70,15 +67,4 @@ export function unfinishedNote(
   return (
     upgrade && `${unfinishedText(upgrade)} ${finishAdvice(replicas, nowMs)} ${waitingFixesText(upgrade)}`
   );
-}
-
-/** Returns undefined if no replica serves a gateway of an earlier release. */
-export function olderGatewaysText(
-  replicas: readonly { readonly olderGateways?: readonly string[] | undefined }[],
-): string | undefined {
-  const names = [...new Set(replicas.flatMap(({ olderGateways = [] }) => olderGateways))].toSorted();
-  if (names.length === 0) return undefined;
-  const list = names.slice(0, NAMED_GATEWAYS_MAX).join(', ');
-  const more = names.length > NAMED_GATEWAYS_MAX ? ' and others' : '';
-  return `Some gateways are older than release ${GATEWAY_RELEASE} (${list}${more}). For their clients, these fixes wait for newer gateways: ${GATEWAY_FIXES}.`;
 }

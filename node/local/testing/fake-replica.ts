@@ -6,6 +6,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import path from 'node:path';
+import { EMPTY_FIGURES } from '../../lib/admin-api/testing/empty-figures.ts';
 import { optionsOrExit } from '../../lib/cli/command-line.ts';
 import { parseOptions } from '../../src/process/options/options.ts';
 import { replicaText } from '../../src/paxos/ballot.ts';
@@ -21,8 +22,10 @@ const { host, peerPort, adminPort } = options.addresses;
 const id = replicaText(peerPort);
 const leader = replicaText(options.peers[0]?.peerPort ?? 0);
 const status = {
-  release: '0.1.0',
-  version: 1,
+  ...EMPTY_FIGURES,
+  release: '0.6.0',
+  version: 7,
+  supports: 7,
   id,
   cluster: 'c'.repeat(32),
   role: id === leader ? 'leader' : 'follower',

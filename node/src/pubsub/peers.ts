@@ -3,10 +3,7 @@ import type { PubSubMessage } from '../codec/pubsub-message.ts';
 import type { ReplicaId } from '../paxos/ballot.ts';
 
 export interface Peers {
-  /**
-   * Returns false if the frame was definitely not sent, because the link is down or full, or a member runs an
-   * older release.
-   */
+  /** Returns false if the frame was definitely not sent, because the link is down or full. */
   send(peer: ReplicaId, message: PubSubMessage): boolean;
   /** Returns the monotonic time. */
   nowMs(): number;

@@ -16,9 +16,9 @@ for (const [name, args] of [
   ['as whole keys', ['--yes']],
   ['by a merge', ['--existing=merge', '--list-end=left', '--yes']],
 ] as const) {
-  test(`keys of all types and search indexes come back ${name}, at cluster version 6`, async (t) => {
-    const site = await ArchivedCluster.start(t, 1, { environment: { PAXOSKV_MAX_CLUSTER_VERSION: '6' } });
-    assert.equal((await site.cluster.status(0))?.version, 6);
+  test(`keys of all types and search indexes come back ${name}, at cluster version 7`, async (t) => {
+    const site = await ArchivedCluster.start(t, 1, { environment: { PAXOSKV_MAX_CLUSTER_VERSION: '7' } });
+    assert.equal((await site.cluster.status(0))?.version, 7);
     await writeAllTypes(site.cluster);
     const long = 'long\xff'.repeat(700_000);
     await site.send(`SET long ${long}; RPUSH wide a ${long} b; JSON.SET doc $ {"a":[1,2.5]}; SET \xfe\x00 `);

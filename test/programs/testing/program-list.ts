@@ -1,5 +1,4 @@
 /** The programs, how each is started, and what it promises. */
-import { SINCE } from '../../../node/src/paxos/cluster-version.ts';
 import {
   BROADCAST,
   COUNTER,
@@ -25,8 +24,6 @@ export interface Program {
   readonly worker?: CommandLine;
   /** Jobs whose reply was cut off return to the queue only when their worker is gone. */
   readonly recoversByRestart?: boolean;
-  /** The cluster version that introduced a command that the program needs. */
-  readonly since?: number;
 }
 
 type Application = Pick<Program, 'language' | 'client'>;
@@ -74,7 +71,6 @@ export const PROGRAMS: readonly Program[] = [
     name: 'FastStream',
     ...python('faststream'),
     guarantee: queue({ lostPerKill: 0, repeatedPerKill: 3 }),
-    since: SINCE.newerStreams,
   },
   { name: 'Django', ...python('django'), guarantee: COUNTER },
   {

@@ -6,16 +6,19 @@
  * up to `PaxosKV-Slot`. This lets an archiver distinguish an idle cluster from a replica that is cut off.
  * Without `from`, the response has only these headers.
  */
-import type { Express, Response } from 'express';
+import type { Express, Request, Response } from 'express';
 import {
   DIGEST_HEADER,
   RETAIN_HEADER,
+  STANDBY_HEADER,
+  SUPPORTS_HEADER,
   WAIT_HEADER,
   WAIT_MS_MAX,
   WAITED_HEADER,
 } from '../../../lib/admin-api/log-headers.ts';
 import { catchUp } from '../replica-as-user.ts';
 import { entryRecord } from '../../codec/wal-record.ts';
+import { type Problem, sendProblem } from '../http/transport/problem.ts';
 import { integerParameter, parseQuery, splitTarget } from '../http/transport/query.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import type { Command } from '../../kv/declaration/command.ts';
@@ -38,12 +41,24 @@ const TIME = commandByName('TIME') as Command;
 /** Several times what a busy cluster writes while one request is answered. */
 const READ_BYTES_MAX = 4 * 1024 * 1024;
 
+const OUTDATED_REPLICATOR: Problem = {
+  status: 409,
+  name: 'older-release',
+  title: 'The replicator runs an older release',
+  detail: `the replicator runs release 0.5.0 or earlier, or does not send the header ${SUPPORTS_HEADER}: upgrade the standby and its replicator to 0.6.0 or later`,
+};
+
 export interface LogEntriesParts {
   readonly log: ReadableLog;
   readonly feed: Pick<LogFeed, 'wait' | 'read'>;
   readonly digests: DigestHistory;
   readonly retention: Pick<LogRetention, 'hold'>;
   readonly replication: Pick<ReplicationApi, 'noteReader'>;
+}
+
+/** Only a replicator both names a standby and waits. An archiver cannot be told from any other HTTP client. */
+function isOutdatedReplicator({ headers }: Request): boolean {
+  return STANDBY_HEADER in headers && WAIT_HEADER in headers && !(SUPPORTS_HEADER in headers);
 }
 
 export function addLogEntriesRoute(
@@ -67,6 +82,8 @@ export function addLogEntriesRoute(
           parts.replication.noteReader(standby, retainedFrom);
       }
       if (parameters.has('from')) readers.note(request);
+      // The log is retained nevertheless, so that the standby can go on with a newer replicator.
+      if (isOutdatedReplicator(request)) return sendProblem(response, OUTDATED_REPLICATOR);
       const arrivedAtMs = performance.now();
       const answer = (): void => {
         response.setHeader(WAITED_HEADER, Math.floor(performance.now() - arrivedAtMs));

@@ -16,17 +16,14 @@ type Reader = Omit<LogReaderStatus, 'ageMs'> & { readonly atMs: number };
 export class LogReaders {
   /** In the order of their last requests. */
   readonly #readers = new Map<string, Reader>();
-  /** A replicator of release 0.5.0 does not name its standby when it compares histories. */
-  readonly #standbySockets = new WeakSet<object>();
 
   /** Records a request for entries. Throws `InvalidInput`. */
   note(request: IncomingMessage): void {
     const { socket, headers } = request;
     const standby = standbyOf(request);
     const supports = integerHeader(request, SUPPORTS_HEADER, VERSION_MAX) ?? 0;
-    if (standby !== undefined) this.#standbySockets.add(socket);
     // Only a replicator waits for entries. A seed does not, and its standby may never come to exist.
-    if (standby === undefined ? this.#standbySockets.has(socket) : !(WAIT_HEADER in headers)) return;
+    if (standby !== undefined && !(WAIT_HEADER in headers)) return;
     const address = unmappedAddress(socket.remoteAddress ?? '');
     const key = `${standby} ${address} ${supports}`;
     this.#readers.delete(key);

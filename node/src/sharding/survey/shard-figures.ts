@@ -128,7 +128,7 @@ function sumOf(values: readonly number[]): number {
 
 /**
  * Returns the best guess for a shard that does not answer. Its report has only its size, but it is polled all
- * the time, and older releases send it too.
+ * the time.
  */
 export function lastKnown(
   answer: ShardFigures | undefined,

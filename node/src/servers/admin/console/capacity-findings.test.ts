@@ -15,7 +15,7 @@ test("the verdict repeats the leader's reason for refusing writes", () => {
   assert.deepEqual(findingsWith(A, { writesRefused: { cause: 'disk', message: 'Why.' } }), [
     'critical disk-full: Why.',
   ]);
-  const data = { bytes: 101, quotaBytes: 100, diskFull: false };
+  const data = { bytes: 101, evictableBytes: 0, quotaBytes: 100, diskFull: false };
   assert.deepEqual(findingsWith(A, { data, writesRefused: { cause: 'quota', message: 'Why.' } }), [
     'critical quota-used-up: Why.',
   ]);

@@ -35,7 +35,7 @@ function refusalFinding({ cause, message }: WritesRefused): Finding {
 
 export function quotaNearlyReached(view: ClusterView): Finding[] {
   const status = leadingStatus(view);
-  const { bytes, evictableBytes = 0, quotaBytes } = status.data;
+  const { bytes, evictableBytes, quotaBytes } = status.data;
   // A cache is meant to be full.
   const share = quotaBytes === 0 ? 0 : (bytes - evictableBytes) / quotaBytes;
   if (share < QUOTA_SHARE_NOTABLE || (share > 1 && status.writesRefused?.cause === 'quota')) return [];
@@ -53,7 +53,7 @@ export function quotaNearlyReached(view: ClusterView): Finding[] {
 /** In an exempt cluster without a lower quota of its own, nothing stops the data at the safe quota. */
 export function safeQuotaNearlyReached(view: ClusterView): Finding[] {
   const { usage, data } = leadingStatus(view);
-  const safeBytes = usage?.safeQuotaBytes ?? 0;
+  const safeBytes = usage.safeQuotaBytes;
   const isProtected = data.quotaBytes > 0 && data.quotaBytes <= safeBytes;
   if (safeBytes === 0 || isProtected || data.bytes < safeBytes * QUOTA_SHARE_NOTABLE) return [];
   return [

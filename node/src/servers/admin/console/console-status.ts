@@ -7,7 +7,6 @@ import {
   listOf,
   number,
   object,
-  optional,
   type Parsed,
   parseResponse,
   text,
@@ -44,8 +43,7 @@ const ADDITIONS = object({
     bytes: number,
     quotaBytes: number,
     diskFull: boolean,
-    /** Older releases do not report it. */
-    evictableBytes: optional(number),
+    evictableBytes: number,
   }),
   /** Undefined until the replica has measured for a second or two. */
   latencies: withDefault(LATENCIES, undefined),

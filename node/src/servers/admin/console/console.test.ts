@@ -6,6 +6,7 @@ import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { EMPTY_FIGURES } from '../../../../lib/admin-api/testing/empty-figures.ts';
 import { OTHER_SECRET, secretsOf } from '../../../auth/testing/secret-files.ts';
 import { SELF, StoreReplica } from '../../../replica/testing/store-replica.ts';
 import type { Addresses } from '../../../paxos/configuration.ts';
@@ -169,7 +170,7 @@ const NEWER = 0xa1d;
 function statusText(id: number, changes: object = {}): string {
   const status = { ...new StoreReplica('later').status(), id, role: 'follower' } as const;
   const figures = {
-    capacityOf: () => ({}),
+    capacityOf: () => ({ usage: EMPTY_FIGURES.usage }),
     release: '0.1.0',
     latencies: undefined,
     writeUnderWayMs: 0,

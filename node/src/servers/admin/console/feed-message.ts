@@ -54,7 +54,7 @@ export interface FeedMessage extends Pick<ClusterView, 'votersAnswering' | 'vote
   /** Newest first. */
   readonly happenings: readonly ShownEvent[];
   readonly keys: KeyTerms;
-  /** The first databases that have keys at the replica that serves the page. Absent before release 0.3.0. */
+  /** The first databases that have keys at the replica that serves the page. */
   readonly databases?: readonly DatabaseSize[];
   readonly search?: ConsoleStatus['search'];
 }
@@ -82,7 +82,7 @@ export function feedMessageOf(view: ClusterView, keys: KeyTerms, atMs: number): 
       .toSorted((a, b) => b.atMs - a.atMs)
       .slice(0, EVENTS_SHOWN_MAX),
     keys,
-    databases: (here.databases ?? []).slice(0, DATABASES_SHOWN_MAX),
+    databases: here.databases.slice(0, DATABASES_SHOWN_MAX),
     search: here.search,
   };
 }

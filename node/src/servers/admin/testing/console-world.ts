@@ -1,4 +1,5 @@
 /** A cluster of three as a console may see it, and ways to break it. */
+import { EMPTY_FIGURES } from '../../../../lib/admin-api/testing/empty-figures.ts';
 import type { Usage } from '../../../../lib/admin-api/capacity.ts';
 import type { MemberStatus } from '../../../../lib/admin-api/replica-status.ts';
 import { type OutageDurations, type Asked, type ClusterView, viewOf } from '../console/cluster-view.ts';
@@ -24,7 +25,6 @@ export const MEMBERS = [member(A), member(B), member(C)];
 
 const MIB = 1024 * 1024;
 
-/** Releases before 0.3.0 do not report it. */
 export const USAGE: Usage = {
   dataBytes: 10,
   safeQuotaBytes: 229 * MIB,
@@ -39,8 +39,10 @@ export const USAGE: Usage = {
 /** The status of a healthy replica. A is the leader. */
 export function status(id: string, changes: Partial<ConsoleStatus> = {}): ConsoleStatus {
   return {
-    release: '0.1.0',
-    version: 1,
+    ...EMPTY_FIGURES,
+    release: '0.6.0',
+    version: 7,
+    supports: 7,
     id,
     cluster: 'c'.repeat(32),
     role: id === A ? 'leader' : 'follower',
@@ -59,7 +61,7 @@ export function status(id: string, changes: Partial<ConsoleStatus> = {}): Consol
     members: MEMBERS,
     removed: [],
     changeUnderWay: id === A ? false : undefined,
-    data: { bytes: 10, quotaBytes: 0, diskFull: false },
+    data: { bytes: 10, evictableBytes: 0, quotaBytes: 0, diskFull: false },
     latencies: undefined,
     writeUnderWayMs: 0,
     recentEvents: [],

@@ -1,5 +1,6 @@
 /** An admin port under test. Requests that concern members or replication throw. */
 import type { TestContext } from 'node:test';
+import { EMPTY_FIGURES } from '../../../../lib/admin-api/testing/empty-figures.ts';
 import { listeningDuring } from '../../http/testing/running-server.ts';
 import { DigestHistory } from '../../../kv/state/digest-history.ts';
 import type { ReplicaAdmin } from '../../../replica/admin-api.ts';
@@ -36,7 +37,7 @@ export async function runningAdmin(
     takeSnapshot: (done) => done(undefined, 7),
     disconnectClients: () => Promise.resolve(0),
     release: '0.1.0',
-    capacityOf: () => ({}),
+    capacityOf: () => ({ usage: EMPTY_FIGURES.usage }),
     ownHosts: [HOST],
     listenHost: HOST,
     listenPort: 0,
