@@ -292,7 +292,7 @@ test('the exception can be given as a variable', () => {
 });
 
 test('--finish-upgrade-after takes a time of at least a second', () => {
-  assert.partialDeepStrictEqual(parseOptions(['--dir=d', '--finish-upgrade-after=72h'], surroundings), {
+  assert.partialDeepStrictEqual(parseOptions(['--dir=d', '--finish-upgrade-after=72h'], NOWHERE), {
     finishUpgradeAfterMs: 259_200_000,
   });
   refuses(['--dir=d', '--finish-upgrade-after=0s'], /^--finish-upgrade-after must be .*at least 1000ms/);
