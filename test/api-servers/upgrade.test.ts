@@ -13,7 +13,7 @@ import {
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { droppedFields } from '../crd/dropped-fields.ts';
 import { writeSources } from '../testing/commit-sources.ts';
-import { releaseNamed, RELEASES } from '../testing/releases.ts';
+import { PREVIOUS_RELEASE, releaseNamed } from '../testing/releases.ts';
 import { scratchDirectory } from '../testing/scratch-directory.ts';
 import {
   ALL_FEATURES,
@@ -27,7 +27,7 @@ import {
   SIDES,
 } from './testing/installation.ts';
 
-const { name, commit } = RELEASES.at(-1) ?? assert.fail('There is no earlier release.');
+const { name, commit } = PREVIOUS_RELEASE;
 const root = scratchDirectory();
 writeSources(commit, root, ['package.json', 'charts', 'manifests', 'operator/src/resource']);
 

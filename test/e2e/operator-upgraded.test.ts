@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { writeSources } from '../testing/commit-sources.ts';
-import { RELEASES, sourcesMissing } from '../testing/releases.ts';
+import { PREVIOUS_RELEASE as release, sourcesMissing } from '../testing/releases.ts';
 import { imagesOfRelease, NODE_IMAGE, OPERATOR_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster } from './testing/cluster-chart.ts';
@@ -17,8 +17,6 @@ const OBSERVED_MS = 60_000;
 const ROLLED_MS = 300_000;
 /** The release brings its own definition of the resource. */
 const WITH_DEFINITION = { crds: { create: true } };
-
-const release = RELEASES.at(-1) ?? assert.fail('there is no earlier release');
 
 story(
   `the operator is upgraded from ${release.name}, rolled back and upgraded again, and no pod of a cluster restarts`,

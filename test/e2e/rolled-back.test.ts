@@ -6,7 +6,7 @@ import path from 'node:path';
 import { VERSION } from '../../node/src/paxos/cluster-version.ts';
 import { imagesOfRelease, NODE_IMAGE } from '../../scripts/kubernetes/images.ts';
 import { writeSources } from '../testing/commit-sources.ts';
-import { RELEASES } from '../testing/releases.ts';
+import { PREVIOUS_RELEASE as release } from '../testing/releases.ts';
 import { fromGatewayBinding, startApplication } from './testing/application.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster, rollBackCluster } from './testing/cluster-chart.ts';
@@ -14,7 +14,6 @@ import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
 const ROLLED_MS = 240_000;
-const release = RELEASES.at(-1) ?? assert.fail('there is no earlier release');
 
 story(`helm rollback returns to ${release.name} under load, until the upgrade is finished`, async (world) => {
   const earlier = imagesOfRelease(release.name).node;

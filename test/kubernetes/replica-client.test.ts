@@ -8,6 +8,7 @@ import {
 } from '../../operator/src/replica-client/replica-client.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
+import { PREVIOUS_RELEASE, programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
 
 const CLUSTER_ID = 'c2'.repeat(16);
 const SOON = [
@@ -18,6 +19,11 @@ const SOON = [
   'not-done',
   'quorum-at-risk',
 ];
+
+function endpointOf(cluster: RealCluster, index: number): ReplicaEndpoint {
+  const { host, adminPort: port } = cluster.address(index);
+  return { address: host, port, host, secret: undefined, authority: undefined };
+}
 
 /** Retries while the replica responds "not yet", as the operator does with each reconcile. */
 async function untilDone(ask: () => Promise<void>): Promise<void> {
@@ -36,10 +42,7 @@ test('ReplicaClient bootstraps a cluster, changes its members and transfers lead
   const cluster = await RealCluster.startUnjoined(t, 4);
   const client = new ReplicaClient(() => true);
   t.after(() => client.close());
-  const at = (index: number): ReplicaEndpoint => {
-    const { host, adminPort: port } = cluster.address(index);
-    return { address: host, port, host, secret: undefined, authority: undefined };
-  };
+  const at = (index: number): ReplicaEndpoint => endpointOf(cluster, index);
   const reports = await Promise.all(
     cluster.indexes.map((index) => eventually(`replica ${index} answers`, () => client.status(at(index)))),
   );
@@ -98,3 +101,33 @@ test('ReplicaClient bootstraps a cluster, changes its members and transfers lead
   assert.equal(await client.status(at(1)), undefined);
   await assert.rejects(client.promote(at(1), member(2).id), { code: 'no-answer' });
 });
+
+const EARLIER = releaseNamed('0.5.0');
+const skip = sourcesMissing(EARLIER, PREVIOUS_RELEASE);
+
+test('ReplicaClient names the release of a replica that is too old', { skip }, async (t) => {
+  const cluster = await RealCluster.startUnjoined(t, 1, { program: programsOf(EARLIER).replica });
+  const client = new ReplicaClient(() => true);
+  t.after(() => client.close());
+  await assert.rejects(
+    eventually('it answers', () => client.status(endpointOf(cluster, 0))),
+    { release: '0.5.0' },
+  );
+});
+
+test(
+  'ReplicaClient reads the previous release below version 7, and finishes its upgrade',
+  { skip },
+  async (t) => {
+    const cluster = await RealCluster.startUnjoined(t, 1, { program: programsOf(PREVIOUS_RELEASE).replica });
+    const client = new ReplicaClient(() => true);
+    t.after(() => client.close());
+    const endpoint = endpointOf(cluster, 0);
+    const { id } = await eventually('it answers', () => client.status(endpoint));
+    await client.bootstrap(endpoint, CLUSTER_ID, id, [{ id, ...cluster.address(0) }], 6);
+    await eventually('it is ready', async () => (await client.status(endpoint))?.ready);
+    assert.partialDeepStrictEqual(await client.status(endpoint), { clusterVersion: 6, supports: 7 });
+    await untilDone(() => client.raiseVersion(endpoint, 7));
+    await eventually('it has risen', async () => (await client.status(endpoint))?.clusterVersion === 7);
+  },
+);
