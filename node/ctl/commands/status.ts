@@ -84,7 +84,7 @@ async function showOnce(invocation: Invocation, before: string): Promise<ExitCod
   for (const note of replicationNotes(joinedReplicas(found)[0]?.replication)) output.note(note);
   for (const note of capacityNotes(joinedReplicas(found))) output.note(note);
   const replicas = joinedReplicas(found);
-  for (const note of [databasesText(found), unfinishedNote(replicas)])
+  for (const note of [databasesText(found), unfinishedNote(replicas, Date.now())])
     if (note !== undefined) output.note(note);
   const progress = found.reached.map(({ status }) => ({ ...status, name: status.id }));
   const advice = haltAdvice(progress, found.unreached.length);

@@ -15,10 +15,6 @@ const FIRST_RELEASES: ReadonlyMap<number, string> = new Map([
 /** The fixes that take effect only at each cluster version. The changelog has the complete list. */
 const FIXES: ReadonlyMap<number, string> = new Map([
   [
-    7,
-    'a job that a blocking pop has taken but not delivered returns to its list, WATCH never aborts a transaction because of other keys, subscribers of keyspace notifications survive a failover behind a gateway, and a search in dialect 2 refuses a field outside its schema',
-  ],
-  [
     8,
     'cursors no longer count as data or hold other clients, no script can write during a live migration, a divided MGET is atomic, and scripts and transactions refuse the negation of a field outside the schema',
   ],

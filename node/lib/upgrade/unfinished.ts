@@ -55,14 +55,23 @@ export function finishAdvice(replicas: readonly ReportedVersions[], nowMs: numbe
 
 /** Rounds down, so that a rollback is possible until the time that is shown: `2027-01-10 14:05 UTC`. */
 export function minuteText(timeMs: number): string {
-  return `${new Date(timeMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+  const parts = new Intl.DateTimeFormat('en-US', {
+    year: 'numeric',
+    month: '2-digit',
+    day: '2-digit',
+    hour: '2-digit',
+    minute: '2-digit',
+    hourCycle: 'h23',
+    timeZone: 'UTC',
+  }).formatToParts(timeMs);
+  const { year, month, day, hour, minute } = Object.fromEntries(
+    parts.map(({ type, value }) => [type, value]),
+  );
+  return `${year}-${month}-${day} ${hour}:${minute} UTC`;
 }
 
 /** All of the above in one paragraph, or undefined unless an upgrade is unfinished. */
-export function unfinishedNote(
-  replicas: readonly ReportedVersions[],
-  nowMs = Date.now(),
-): string | undefined {
+export function unfinishedNote(replicas: readonly ReportedVersions[], nowMs: number): string | undefined {
   const upgrade = unfinishedUpgrade(replicas);
   return (
     upgrade && `${unfinishedText(upgrade)} ${finishAdvice(replicas, nowMs)} ${waitingFixesText(upgrade)}`
