@@ -126,7 +126,6 @@ export class ReplyChecker {
     this.#batchNumber = number;
     this.#stampMs = Math.max(this.#stampMs, batch.header.stampMs);
     this.#store.nowMs = this.#stampMs;
-    this.#store.scripts.beginBatch();
     this.#store.uploads.beginBatch(this.#stampMs);
     if (batch.header.expire)
       this.#store.expireDue(this.#stampMs, this.#limits.expireKeysMax, () => {

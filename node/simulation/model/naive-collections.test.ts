@@ -54,14 +54,12 @@ test('the naive types answer, expire and count in the quota as those of the stor
   assert.deepEqual([...unused.values()], []);
 });
 
-for (const [version, length, isLarge] of [
-  [6, 110, true],
-  [7, 110, false],
-  [7, 3_000, true],
+for (const [length, isLarge] of [
+  [110, false],
+  [3_000, true],
 ] as const)
-  test(`at version ${version}, a hash with a value of ${length} bytes ${isLarge ? 'keeps' : 'drops'} its expired field in both stores`, () => {
+  test(`a hash with a value of ${length} bytes ${isLarge ? 'keeps' : 'drops'} its expired field in both stores`, () => {
     const [store, twin] = [new Store(), new NaiveStore()];
-    store.state.agreedVersion = twin.agreedVersion = version;
     for (const [nowMs, name, ...args] of [
       [1, 'HSET', 'a', 'long', 'v'.repeat(length), 'brief', 'v'],
       [1, 'HPEXPIRE', 'a', '10', 'FIELDS', '1', 'brief'],

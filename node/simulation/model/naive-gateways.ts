@@ -95,12 +95,12 @@ export class NaiveGateways {
   }
 
   /** No simulated reply is so long that it can never be kept. */
-  request(tag: SessionTag, budgetBytes: number, version: number, request: NaiveRequest): Reply {
+  request(tag: SessionTag, budgetBytes: number, request: NaiveRequest): Reply {
     const session = this.#confirm(tag.handle, tag.confirmed);
     if (session === undefined) return new ErrorReply('ERR the session has moved or ended');
     if (session.executed !== tag.previous)
       return new ErrorReply('ERR the previous request of the session was not executed');
-    const roomBytes = this.#roomFor(session, budgetBytes, version);
+    const roomBytes = this.#roomFor(session, budgetBytes);
     const shortBytes = 256 + 8 * request.argumentCount;
     if (!request.isRead && shortBytes > roomBytes) return noRoom(shortBytes);
     const reply = request.execute();
@@ -116,7 +116,7 @@ export class NaiveGateways {
     return reply;
   }
 
-  #roomFor(session: Session, budgetBytes: number, version: number): number {
+  #roomFor(session: Session, budgetBytes: number): number {
     const byGateway = Map.groupBy(this.#sessions, ({ gateway }) => gateway);
     let sharedBytes = Math.floor(budgetBytes * 0.75);
     for (const [gateway, sessions] of byGateway)
@@ -124,7 +124,7 @@ export class NaiveGateways {
     const limitBytes = RESERVE_BYTES + Math.max(0, Math.min(sharedBytes, Math.floor(budgetBytes * 0.375)));
     const usedBytes = keptBytes(byGateway.get(session.gateway) ?? []) + 8 * keptBytes([session]);
     const roomBytes = Math.min(this.#bytesMax, limitBytes) - usedBytes - 64;
-    const isOverShare = version >= 6 && usedBytes > RESERVE_BYTES + Math.max(0, sharedBytes) / 8;
+    const isOverShare = usedBytes > RESERVE_BYTES + Math.max(0, sharedBytes) / 8;
     return isOverShare ? Math.min(roomBytes, 1024) : roomBytes;
   }
 

@@ -28,9 +28,7 @@ export const HASH_COMMANDS: ReadonlyMap<number, string> = new Map([
   [283, 'HGETDEL'],
 ]);
 
-/** Redis's default for `hash-max-listpack-value`. */
-const SMALL_VALUE_BYTES_MAX = 64;
-/** From version 7 on, the limit is on the whole hash. No hash of the simulator is near it, so one value decides. */
+/** The limit is on the whole hash. No hash of the simulator is near it, so one value decides. */
 export const SHORT_HASH_BYTES_MAX = 2048;
 
 const EMPTY: NaiveHash = { fields: [], hasExpiries: false };
@@ -56,15 +54,13 @@ export function executeOnHash(
   command: string,
   args: readonly string[],
   nowMs: number,
-  version: number,
   present = EMPTY,
 ): [Reply, NaiveHash?] {
   const [reply, hash] = executeOnLiveFields(command, args, nowMs, withoutExpired(present, nowMs));
   if (hash === undefined) return [reply];
   const { fields } = hash;
-  const bytesMax = version < 7 ? SMALL_VALUE_BYTES_MAX : SHORT_HASH_BYTES_MAX;
   if (present.isLarge !== true || fields.length === 0)
-    return [reply, { ...hash, isLarge: fields.some(({ value }) => value.length > bytesMax) }];
+    return [reply, { ...hash, isLarge: fields.some(({ value }) => value.length > SHORT_HASH_BYTES_MAX) }];
   const expired = present.fields.filter(
     ({ name, expiryMs }) => expiryMs <= nowMs && !fields.some((field) => field.name === name),
   );

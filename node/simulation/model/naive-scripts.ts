@@ -48,18 +48,13 @@ const STEPS_MIN = 1_000_000;
 export class NaiveScripts {
   isStored = false;
   readonly subscribers = new NaiveSubscribers();
-  /** The memory budget that the log has set for version 4. */
+  /** The memory budget that the log has set. */
   budgetBytes = 32 * MIB;
-  #batchHasRunaway = false;
-  /** From version 4 on, a script that runs out of steps gets fewer of them for the next 160 s. */
+  /** A script that runs out of steps gets fewer of them for the next 160 s. */
   #throttled = { untilMs: 0, steps: STEPS };
 
   get bytes(): number {
     return this.isStored ? DEFINITION_BYTES + SCRIPT_SHA.length + SCRIPT.length : 0;
-  }
-
-  beginBatch(): void {
-    this.#batchHasRunaway = false;
   }
 
   setBudget(bytes: number): Reply {
@@ -75,7 +70,7 @@ export class NaiveScripts {
   /** Takes the arguments of `EVAL` or `EVALSHA`. */
   run(
     [script, , key = '', value = '', ending]: readonly string[],
-    { version, nowMs }: { version: number; nowMs: number },
+    nowMs: number,
     refuseGrowth: () => Reply | undefined,
     call: (name: string, ...args: string[]) => Reply,
   ): Reply {
@@ -84,12 +79,10 @@ export class NaiveScripts {
     if (ending === 'publishes') return this.subscribers.receivers(key);
     const refusal = refuseGrowth();
     if (refusal instanceof ErrorReply) return errorAt(2, refusal.message);
-    const excess = version < 4 ? this.#olderExcess(ending) : this.#excess(ending, nowMs);
+    const excess = this.#excess(ending, nowMs);
     if (excess !== undefined) return new ErrorReply(excess);
     const replies = [call('INCRBY', `n${key}`, '1'), call('RPUSH', `l${key}`, value)];
     call('DEL', key);
-    if (ending === 'waits' && version < 4)
-      return errorAt(9, "ERR user_script:9: Script attempted to access nonexistent global variable 'os'");
     if (ending === 'waits') return replies.with(1, call('MEMORY USAGE', `l${key}`));
     return ending === 'fails' ? errorAt(5, 'ERR failed') : replies;
   }
@@ -122,16 +115,6 @@ export class NaiveScripts {
     return isThrottled
       ? 'BUSY another script recently ran out of its budget, so too little work budget is left for this script: it has changed nothing, try again later'
       : overBudget(`${STEPS} steps`, ' or raise work-budget with CONFIG SET');
-  }
-
-  #olderExcess(ending: string | undefined): string | undefined {
-    const isAfterRunaway = this.#batchHasRunaway;
-    if (ending !== 'runs away' && ending !== 'takes long' && !(ending === 'is large' && isAfterRunaway))
-      return undefined;
-    this.#batchHasRunaway = true;
-    return isAfterRunaway
-      ? 'BUSY a script just before this one ran out of its budget, which left too little for this one: it has changed nothing, try again'
-      : overBudget(ending === 'takes long' ? '40000000 steps' : `${256 * MIB} bytes`);
   }
 }
 

@@ -51,33 +51,28 @@ export class NaiveSessions {
     return before - this.#list.length;
   }
 
-  once(id: string, sequence: number, fingerprint: string, version: number, execute: () => Reply): Reply {
-    const error = (older: string, newer: string): Reply => new ErrorReply(version < 4 ? older : newer);
+  once(id: string, sequence: number, fingerprint: string, execute: () => Reply): Reply {
     const session = this.#list.find((each) => each.id === id);
     if (session === undefined) {
-      return error(
-        'NOSESSION there is no such session: it was never opened, has ended, or was evicted; what it had asked for may have been done',
+      return new ErrorReply(
         'NOSESSION the session does not exist, or was closed or evicted; this request was not executed, but an earlier attempt may have been',
       );
     }
     this.#list = [...this.#list.filter((each) => each !== session), session];
     if (sequence < session.sequence) {
-      return error(
-        `OLDSEQUENCE the session has gone on to sequence ${session.sequence}, which is above ${sequence}: nothing was done now`,
+      return new ErrorReply(
         `OLDSEQUENCE sequence number ${sequence} is below the session's latest, ${session.sequence}; this request was not executed, but an earlier attempt may have been`,
       );
     }
     if (sequence === session.sequence) {
       if (fingerprint !== session.fingerprint) {
-        return error(
-          'OTHERREQUEST this sequence number was used for another request: nothing was done now',
+        return new ErrorReply(
           'OTHERREQUEST this sequence number was used for another request; this request was not executed',
         );
       }
       if (session.replyBytes !== undefined) return [1, session.reply];
       const { replyBytesMax } = this.#limits;
-      return error(
-        `REPLYNOTKEPT it was done, but its reply was over ${replyBytesMax} bytes and is not kept`,
+      return new ErrorReply(
         `REPLYNOTKEPT the request was already executed, but its reply exceeded ${replyBytesMax} bytes and was not stored`,
       );
     }

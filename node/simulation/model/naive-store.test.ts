@@ -141,7 +141,7 @@ const codeOf = (name: string): number => {
 
 test('the naive store and the real one give the same replies and revisions', async () => {
   await fc.assert(
-    fc.property(fc.array(step, { maxLength: 60 }), fc.constantFrom(2, 3), (steps, version) => {
+    fc.property(fc.array(step, { maxLength: 60 }), fc.constantFrom(7, 8), (steps, version) => {
       const naive = new NaiveStore();
       const real = new Store();
       naive.agreedVersion = version;

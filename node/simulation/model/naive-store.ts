@@ -11,7 +11,6 @@ import assert from 'node:assert/strict';
 import type { SessionTag } from '../../src/kv/wrappers/session-tag.ts';
 import { DISK_FULL, OUT_OF_MEMORY, OVER_CEILING } from '../../src/kv/error-replies.ts';
 import { knownCommand } from '../../src/kv/execution/registry.ts';
-import { rulesOf } from '../../src/kv/rules/selection.ts';
 import { ErrorReply, OK, type Reply } from '../../lib/redis/reply.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
@@ -200,8 +199,6 @@ const GROWING = new Set(
 const TAKING_JOBS = new Set(['LPOP', 'LMOVE', 'ZPOPMIN', 'ZPOPMAX', 'XREADGROUP', 'XNACK']);
 /** The overhead of each key in addition to its name and value. */
 const KEY_BYTES = 112;
-/** The same overhead below version 3. */
-const OLDER_KEY_BYTES = 240;
 /** The maximum total size of the elements of a small list. */
 const SMALL_LIST_BYTES_MAX = 1024;
 /** The overhead of a large list and of each of its elements. */
@@ -221,10 +218,7 @@ export class NaiveStore {
   readonly #sessions: NaiveSessions;
   /** All changes, in order. */
   readonly changes: NaiveChange[] = [];
-  /**
-   * Below version 2, a lack of space refuses a transaction as a whole or not at all. Below version 3, a key
-   * exists until it is deleted, even if it has expired.
-   */
+  /** Commands run only at versions 7 and 8, which the model does not distinguish. */
   agreedVersion = VERSION;
   #revision = 0;
   /** The log time. */
@@ -280,7 +274,7 @@ export class NaiveStore {
         this.execute(...whole, nowMs, tag),
       );
     if (tag !== undefined)
-      return this.#gateways.request(tag, this.scripts.budgetBytes, this.agreedVersion, {
+      return this.#gateways.request(tag, this.scripts.budgetBytes, {
         isRead: knownCommand(code).access === 'read',
         argumentCount: args.length,
         execute: () => this.execute(code, args, nowMs),
@@ -294,7 +288,7 @@ export class NaiveStore {
     if (code === END_SESSION_CODE) return this.#sessions.end(session);
     if (code === ONCE_CODE) {
       const execute = (): Reply => this.execute(Number(inner), own, nowMs);
-      return this.#sessions.once(session, Number(sequence), fingerprint, this.agreedVersion, execute);
+      return this.#sessions.once(session, Number(sequence), fingerprint, execute);
     }
     if (code !== TRANSACTION_CODE) {
       const command = named(code, args);
@@ -317,10 +311,10 @@ export class NaiveStore {
   }
 
   #refuseGrowth(commands: readonly NaiveCommand[]): Reply | undefined {
-    // From version 4 on, `LMOVE` is allowed in a full store so that workers can take jobs from a queue,
+    // `LMOVE` is allowed in a full store so that workers can take jobs from a queue,
     // unless the data size is far above the safe quota.
-    const movesBytesMax = this.#safeQuotaBytes * (this.agreedVersion < 5 ? 17 / 16 : 9 / 8);
-    const refusesMoves = this.agreedVersion < 4 || this.bytes > movesBytesMax;
+    const movesBytesMax = this.#safeQuotaBytes * (9 / 8);
+    const refusesMoves = this.bytes > movesBytesMax;
     const grows = (name: string): boolean => GROWING.has(name) || (name === 'LMOVE' && refusesMoves);
     const refusal = commands.some(({ name }) => grows(name)) ? this.#lackOfSpace() : undefined;
     if (refusal !== undefined) return refusal;
@@ -342,7 +336,7 @@ export class NaiveStore {
   /** Returns the error for a lack of space that affects all databases, if there is one. */
   #lackOfSpace(): Reply | undefined {
     if (this.#mayGrow) return undefined;
-    if (this.#diskFull) return this.agreedVersion < 3 ? rulesOf(2).diskFull : DISK_FULL;
+    if (this.#diskFull) return DISK_FULL;
     const isOver = this.bytes > Math.min(this.#quotaBytes || Infinity, this.#safeQuotaBytes);
     return isOver && !this.#databases.some((_, index) => this.#canEvict(index)) ? OUT_OF_MEMORY : undefined;
   }
@@ -445,9 +439,8 @@ export class NaiveStore {
 
   #bytesOf({ entries, observedBytes }: NaiveDatabase): number {
     if (observedBytes !== undefined) return observedBytes;
-    const keyBytes = this.agreedVersion < 3 ? OLDER_KEY_BYTES : KEY_BYTES;
     let bytes = 0;
-    for (const [key, entry] of entries) bytes += key.length + valueBytes(entry) + keyBytes;
+    for (const [key, entry] of entries) bytes += key.length + valueBytes(entry) + KEY_BYTES;
     return bytes;
   }
 
@@ -472,11 +465,7 @@ export class NaiveStore {
     const addedBytes = this.#keysBytes() - keysBytesBefore;
     const isWorker = commands.some(({ name }) => TAKING_JOBS.has(name));
     const bytesMax = this.#safeQuotaBytes * (isWorker ? 9 / 8 : 17 / 16);
-    return (
-      this.agreedVersion >= 5 &&
-      addedBytes > 0 &&
-      Math.max(this.bytes - addedBytes, this.#keptBytes()) > bytesMax
-    );
+    return addedBytes > 0 && Math.max(this.bytes - addedBytes, this.#keptBytes()) > bytesMax;
   }
 
   /**
@@ -493,12 +482,7 @@ export class NaiveStore {
     this.#changed = false;
     for (const { key, revision, database = 0 } of watches)
       if (!this.#within(database, () => this.#isUnchanged(key, revision, storeRevision))) return null;
-    if (this.agreedVersion >= 4)
-      return this.#within(this.#selected, () => this.#wholeOrNothing(commands, nowMs));
-    return commands.map((command) => {
-      const refused = this.agreedVersion >= 2 ? this.#refuseGrowth([command]) : undefined;
-      return refused ?? this.#execute(command, nowMs);
-    });
+    return this.#within(this.#selected, () => this.#wholeOrNothing(commands, nowMs));
   }
 
   #isUnchanged(key: string, revision: number, storeRevision: number): boolean {
@@ -526,8 +510,7 @@ export class NaiveStore {
     if (!isCausedByLimit(last) && !this.#exceedsCeiling(bytesBefore, commands)) return replies;
     putBack();
     if (!isCausedByLimit(last)) return OVER_CEILING;
-    const valueBytesMax = this.agreedVersion < 5 ? 2 ** 28 : 2 ** 29;
-    const rule = last.message.includes('bit offset') ? ` (a value has at most ${valueBytesMax} bytes)` : '';
+    const rule = last.message.includes('bit offset') ? ` (a value has at most ${2 ** 29} bytes)` : '';
     return (
       refusal ??
       new ErrorReply(
@@ -652,8 +635,7 @@ export class NaiveStore {
       this.searches['search in a script'] += Number(name === 'FT.SEARCH');
       return this.#execute({ name, args: own }, nowMs);
     };
-    if (args[0] !== CALLING_SCRIPT)
-      return this.scripts.run(args, { version: this.agreedVersion, nowMs }, () => this.#growthRefusal, call);
+    if (args[0] !== CALLING_SCRIPT) return this.scripts.run(args, nowMs, () => this.#growthRefusal, call);
     // This script is never part of a transaction.
     this.#fullAtStart = this.#fullDatabases();
     const reply = this.scripts.runCalls(args, this.#growthRefusal, call);
@@ -756,7 +738,7 @@ export class NaiveStore {
       return reply;
     }
     if (['HSET', ...HASH_COMMANDS.values()].includes(name)) {
-      const [reply, hash] = executeOnHash(name, args, nowMs, this.agreedVersion, present?.hash);
+      const [reply, hash] = executeOnHash(name, args, nowMs, present?.hash);
       if (hash?.fields.length === 0) this.#delete(key);
       else if (hash !== undefined) this.#putCollection(key, { hash });
       return reply;
@@ -772,7 +754,7 @@ export class NaiveStore {
   /** An expired key is absent, whether or not it has been deleted yet. */
   #find(key: string): Entry | undefined {
     const entry = this.#database.entries.get(key);
-    return this.agreedVersion >= 3 && entry !== undefined && endMs(entry) <= this.nowMs ? undefined : entry;
+    return entry !== undefined && endMs(entry) <= this.nowMs ? undefined : entry;
   }
 
   #value(key: string): string | null {
@@ -923,7 +905,6 @@ export class NaiveStore {
 
   #set(key: string, value: string, words: readonly string[], nowMs: number): Reply {
     if (words[0]?.startsWith('IF') === true) {
-      if (this.agreedVersion < 4) return new ErrorReply(SYNTAX);
       assert.deepEqual(words.slice(2), ['GET'], 'other options with a condition are not modelled');
       const previous = this.#value(key);
       if (this.#meets(key, words[0], words[1])) this.#put(key, value, undefined);
@@ -964,7 +945,6 @@ export class NaiveStore {
 
   /** `RESTORE key 0 payload REPLACE` */
   #restore(key: string, payload: string): Reply {
-    if (this.agreedVersion < 4) return new ErrorReply('ERR DUMP payload version or checksum are wrong');
     const members = SET_PAYLOADS.get(payload);
     if (members !== undefined) this.#putCollection(key, { collection: newSet(members) });
     else this.#put(key, STRING_PAYLOADS.get(payload) ?? assert.fail('an unknown payload'), undefined);
