@@ -6,7 +6,11 @@ import { jsonObject, problemOf, Refusal } from '../../node/ctl/client/problem.ts
 import { readBody } from '../../node/lib/admin-api/response-body.ts';
 import { MalformedResponse } from '../../node/lib/admin-api/response-fields.ts';
 import { HttpClient } from '../../node/lib/admin-api/http-client.ts';
-import { parseReplicaStatus } from '../../node/lib/admin-api/replica-status.ts';
+import {
+  EARLIER_RELEASE_REMEDY,
+  EarlierRelease,
+  parseReplicaStatus,
+} from '../../node/lib/admin-api/replica-status.ts';
 import { CLUSTER_SECRET_KEY } from '../src/desired/cluster-secret.ts';
 import { clusterSecretName } from '../src/desired/names.ts';
 import { PORTS } from '../src/desired/ports.ts';
@@ -41,11 +45,7 @@ export class AdminPorts {
     try {
       return { name, pod, status: parseReplicaStatus(jsonObject(await this.ask(name, '/v1/status'))) };
     } catch (error) {
-      return {
-        name,
-        pod,
-        failure: error instanceof MalformedResponse ? noAnswer(name, error) : asFailure(error),
-      };
+      return { name, pod, failure: statusFailure(name, error) };
     }
   }
 
@@ -94,4 +94,10 @@ function connectionLost(pod: string, error: unknown, body: object | undefined): 
   return body === undefined
     ? failure
     : new CommandFailure(EXIT.unknown, `${failure.message}. The request may or may not have taken effect`);
+}
+
+function statusFailure(pod: string, error: unknown): CommandFailure {
+  if (error instanceof EarlierRelease)
+    return new CommandFailure(EXIT.refused, `cannot use ${pod}: ${error.message}`, EARLIER_RELEASE_REMEDY);
+  return error instanceof MalformedResponse ? noAnswer(pod, error) : asFailure(error);
 }

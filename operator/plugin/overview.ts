@@ -99,10 +99,7 @@ export function overviewOf(
     image: spec.image,
     leader: leader?.name ?? null,
     voters: { total: ids.length, reachable, quorum: quorumOf(ids.length) },
-    data:
-      best?.usage === undefined
-        ? null
-        : { bytes: best.usage.dataBytes, quotaBytes: best.dataQuotaBytes ?? 0 },
+    data: best === undefined ? null : { bytes: best.usage.dataBytes, quotaBytes: best.dataQuotaBytes },
     writesRefused:
       leader?.status.writesRefused ??
       joined(replicas).find((each) => each.status.ready && each.status.writesRefused !== undefined)?.status
@@ -178,10 +175,10 @@ function rowOf(
     applied: status?.applied ?? null,
     lagSlots: member?.lagSlots ?? null,
     keys: status?.keys ?? null,
-    memoryBytes: status?.usage?.memoryBytes ?? null,
-    memoryLimitBytes: status?.usage?.memoryLimitBytes ?? null,
-    diskUsedBytes: status?.usage?.diskUsedBytes ?? null,
-    diskTotalBytes: status?.usage?.diskTotalBytes ?? null,
+    memoryBytes: status?.usage.memoryBytes ?? null,
+    memoryLimitBytes: status?.usage.memoryLimitBytes ?? null,
+    diskUsedBytes: status?.usage.diskUsedBytes ?? null,
+    diskTotalBytes: status?.usage.diskTotalBytes ?? null,
     release: status?.release ?? null,
     restarts:
       replica === undefined

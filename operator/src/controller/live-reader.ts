@@ -1,12 +1,13 @@
 /** Observes one cluster, through the API server and the replicas. */
 import { randomBytes } from 'node:crypto';
+import { EarlierRelease } from '../../../node/lib/admin-api/replica-status.ts';
 import { isSharded } from '../desired/shard-labels.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
 import { STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
 import type { Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
 import { holdMemoryLimit } from '../plan/steps/memory-limit.ts';
-import { EarlierRelease, type ReplicaEndpoint } from '../replica-client/replica-client.ts';
+import type { ReplicaEndpoint } from '../replica-client/replica-client.ts';
 import {
   AWAIT_RESTORE_ANNOTATION,
   DETACH_COPY_ANNOTATION,

@@ -27,7 +27,7 @@ export function usageOf(state: ClusterState, conditions: readonly Condition[]): 
 
 function reportedUsage({ observed, clusterId, view }: ClusterState): RecordedUsage | undefined {
   if (clusterId === undefined) return undefined;
-  const all = reportsOf(observed, clusterId).flatMap(([, { usage }]) => usage ?? []);
+  const all = reportsOf(observed, clusterId).map(([, { usage }]) => usage);
   const [memory] = all.toSorted(
     (a, b) => a.memoryLimitBytes - a.memoryBytes - (b.memoryLimitBytes - b.memoryBytes),
   );
@@ -36,7 +36,7 @@ function reportedUsage({ observed, clusterId, view }: ClusterState): RecordedUsa
   );
   if (memory === undefined || disk === undefined) return undefined;
   return {
-    dataBytes: view?.leader.report?.usage?.dataBytes ?? Math.max(...all.map(({ dataBytes }) => dataBytes)),
+    dataBytes: view?.leader.report?.usage.dataBytes ?? Math.max(...all.map(({ dataBytes }) => dataBytes)),
     memoryBytes: memory.memoryBytes,
     memoryLimitBytes: memory.memoryLimitBytes,
     // Some file systems claim exabytes, which the status cannot hold.

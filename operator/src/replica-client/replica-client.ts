@@ -25,6 +25,7 @@ import {
 } from '../../../node/lib/admin-api/http-client.ts';
 import { parseProblem } from '../../../node/lib/admin-api/problem.ts';
 import {
+  EarlierRelease,
   type MemberAddresses,
   parseReplicaStatus,
   type ReplicaStatus,
@@ -47,8 +48,8 @@ const BODY_BYTES_MAX = 1024 * 1024;
 const IDLE_SOCKETS_MAX = 1_024;
 
 const SEED_PROGRESS = object({ percent: nullAsUndefined(number) });
-/** Every release answers with these fields. Those before 0.6.0 lack `supports`. */
-const RELEASE = object({ release: text, supports: optional(number), olderGateways: optional(texts) });
+/** Release 0.6.0 names the gateways of earlier releases that use it. */
+const OLDER_GATEWAYS = object({ olderGateways: optional(texts) });
 const STEP_REFUSAL = object({ refusal: nullable(text) });
 const PASSWORD_CHECK = object({ accepted: boolean });
 const REFUSED_USERS = object({ refused: listOf(object({ name: text, detail: text })) });
@@ -112,17 +113,6 @@ export class ReplicaBusy extends Error {
   override readonly name = 'ReplicaBusy';
 }
 
-/** The replica runs a release whose status the operator cannot read. */
-export class EarlierRelease extends Error {
-  override readonly name = 'EarlierRelease';
-  readonly release: string;
-
-  constructor(release: string) {
-    super(`the replica runs release ${release}`);
-    this.release = release;
-  }
-}
-
 interface JsonResponse {
   readonly status: number;
   readonly body: unknown;
@@ -164,13 +154,17 @@ export class ReplicaClient {
       isBusy = this.#isBusy(endpoint);
     }, statusMs / 2);
     const report = await this.#report(endpoint, { timeoutMs: statusMs }).finally(() => clearTimeout(timer));
+    if (report instanceof EarlierRelease) throw report;
     if (report !== undefined || !(await isBusy)) return report;
     const last = this.#pollerOf(endpoint).lastReport();
     if (last === 'awaited') throw new ReplicaBusy(`${endpoint.host} is busy`);
     return last;
   }
 
-  async #report(endpoint: ReplicaEndpoint, limit: Limit): Promise<ReplicaReport | undefined> {
+  async #report(
+    endpoint: ReplicaEndpoint,
+    limit: Limit,
+  ): Promise<ReplicaReport | EarlierRelease | undefined> {
     return await this.#status(endpoint, parseReport, limit);
   }
 
@@ -178,15 +172,10 @@ export class ReplicaClient {
     const key = pollerKey(endpoint);
     const running = this.#pollers.get(key);
     if (running !== undefined) return running;
-    const poller = new BusyReplicaPoller(
-      async (timeoutMs, signal) =>
-        await this.#report(endpoint, { timeoutMs, signal }).catch((error: unknown) => {
-          // `status` reports this when the replica is no longer busy.
-          if (error instanceof EarlierRelease) return undefined;
-          throw error;
-        }),
-      this.#timeouts.busyMs,
-    );
+    const poller = new BusyReplicaPoller(async (timeoutMs, signal) => {
+      const report = await this.#report(endpoint, { timeoutMs, signal });
+      return report instanceof EarlierRelease ? undefined : report;
+    }, this.#timeouts.busyMs);
     this.#pollers.set(key, poller);
     // Only an invalid request makes it throw, and `status` has just sent the same request.
     void poller.run().finally(() => this.#pollers.delete(key));
@@ -246,9 +235,7 @@ export class ReplicaClient {
   /** Unlike `status`, this does not wait for a busy replica. */
   async figures(endpoint: ReplicaEndpoint): Promise<ObservedShard['figures']> {
     const status = await this.#status(endpoint, parseReplicaStatus, { timeoutMs: this.#timeouts.statusMs });
-    return (
-      status && { keys: status.keys, dataBytes: status.usage?.dataBytes ?? 0, revision: status.revision }
-    );
+    return status && { keys: status.keys, dataBytes: status.usage.dataBytes, revision: status.revision };
   }
 
   async #status<Status>(
@@ -449,18 +436,20 @@ export function targetOf({ address, port, host, secret, authority }: ReplicaEndp
   return { host: address, port, serverName: host, tls, secret };
 }
 
-function parseReport(body: unknown): ReplicaReport {
-  const { release, supports, olderGateways = [] } = parseResponse(RELEASE, body);
-  if (supports === undefined) throw new EarlierRelease(release);
-  return {
-    ...reportOf(parseReplicaStatus(body)),
-    supports,
-    ...(olderGateways.length > 0 && { earlierGateways: olderGateways }),
-  };
+/** Returns the error for an earlier release, which would otherwise pass for a missing answer. */
+function parseReport(body: unknown): ReplicaReport | EarlierRelease {
+  try {
+    const { olderGateways = [] } = parseResponse(OLDER_GATEWAYS, body);
+    const report = reportOf(parseReplicaStatus(body));
+    return olderGateways.length === 0 ? report : { ...report, earlierGateways: olderGateways };
+  } catch (error) {
+    if (error instanceof EarlierRelease) return error;
+    throw error;
+  }
 }
 
 /** Converts a status to the form that the plan reads. */
-function reportOf(status: ReplicaStatus): Omit<ReplicaReport, 'supports'> {
+function reportOf(status: ReplicaStatus): ReplicaReport {
   const { members, release, ...rest } = status;
   const promotion = status.replication?.promotion;
   return {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inputExample } from '../../desired/testing/input-example.ts';
 import type { ObjectName } from '../../kube/kube-object.ts';
+import { parsePaxosCluster } from '../../resource/paxos-cluster.ts';
+import { API_VERSION, KIND } from '../../resource/release.ts';
 import { CachedObjects } from '../cluster-objects.ts';
 import { lowShardOf } from './siblings.ts';
 
@@ -14,9 +15,10 @@ function lowShardWith(status: object, spec: object = {}): ReturnType<typeof lowS
   const cached = Object.assign(new CachedObjects(new Map()), {
     find: (_kind: unknown, { name }: ObjectName) => resources.get(name),
   });
-  const { metadata, spec: ownSpec } = inputExample({ shards: 2 });
-  const own = { ...metadata, generation: 1, resourceVersion: '1', annotations: {} };
-  return lowShardOf(cached, { metadata: own, spec: ownSpec, status: {} });
+  const metadata = { namespace: 'shop', name: 'demo', uid: 'u', generation: 1, resourceVersion: '1' };
+  const parsed = parsePaxosCluster({ apiVersion: API_VERSION, kind: KIND, metadata, spec: { shards: 2 } });
+  assert.equal(parsed.kind, 'parsed');
+  return lowShardOf(cached, parsed.cluster);
 }
 
 test('a shard holds the image while it serves below version 7, or at an unknown version', () => {

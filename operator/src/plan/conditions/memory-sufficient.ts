@@ -46,19 +46,19 @@ function imposedLimit(observed: Observed): number | undefined {
 }
 
 function dataFinding(limit: number, { usage }: ReplicaReport): Finding | undefined {
-  if (usage === undefined || usage.dataBytes <= safeQuotaOf(limit)) return undefined;
+  if (usage.dataBytes <= safeQuotaOf(limit)) return undefined;
   const message = `the cluster holds more than the ${roundedQuantity(safeQuotaOf(limit))} of data that the memory limit of ${roundedQuantity(limit)} allows`;
   return { status: 'False', reason: LIMIT_BELOW_DATA, message };
 }
 
 function quotaFinding({ limit, quota }: MemorySettings, { usage }: ReplicaReport): Finding {
   // Without a limit, replicas plan with the memory of their nodes. They report 0 for "none" and "unknown".
-  const safe = limit === undefined ? usage?.safeQuotaBytes || Infinity : safeQuotaOf(limit);
-  const configured = quota ?? (usage?.configuredQuotaBytes || undefined);
+  const safe = limit === undefined ? usage.safeQuotaBytes || Infinity : safeQuotaOf(limit);
+  const configured = quota ?? (usage.configuredQuotaBytes || undefined);
   const source =
     limit === undefined ? 'the memory of the smallest node' : `the memory limit of ${roundedQuantity(limit)}`;
   const allowed = (): string => `the ${roundedQuantity(safe)} of data that ${source} allows`;
-  const isExempt = usage?.budgetEnforced === false && usage.safeQuotaBytes > 0;
+  const isExempt = !usage.budgetEnforced && usage.safeQuotaBytes > 0;
   if (isExempt && (configured === undefined || configured > safe)) {
     const message = `no quota limits the data to the available memory, so writes can cause the pods to be OOM-killed. This cluster has older data, and is exempt from the memory budget. Set spec.engine.dataQuota to at most ${allowed()}, or run CONFIG SET enforce-memory-budget yes`;
     return { status: 'False', reason: 'QuotaNotEnforced', message };

@@ -32,7 +32,7 @@ export function holdMemoryLimit({
   const { limit, templateLimit = Infinity } = memory;
   if (limit === undefined || !isLimitLowered(memory)) return undefined;
   const usages = [...reports].flatMap(([pod, { usage, cluster }]) =>
-    usage === undefined || cluster === undefined ? [] : [{ ...usage, pod }],
+    cluster === undefined ? [] : [{ ...usage, pod }],
   );
   const recorded = reports.size === 0 ? status.usage : undefined;
   if (recorded !== undefined && recorded.memoryLimitBytes <= limit) return undefined;
