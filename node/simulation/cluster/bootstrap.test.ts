@@ -36,14 +36,12 @@ class Node {
   readonly notices: string[] = [];
   readonly bootstrap: Bootstrap;
   readonly #world: World;
-  readonly #isOld: boolean;
   cluster: string | undefined;
   isUp = true;
 
-  constructor(world: World, place: number, peers: readonly PeerAddress[], isOld = false) {
+  constructor(world: World, place: number, peers: readonly PeerAddress[]) {
     const { time, random } = world;
     this.#world = world;
-    this.#isOld = isOld;
     this.place = place;
     this.id = random.integer(1, 2 ** 48 - 1);
     this.bootstrap = new Bootstrap({
@@ -62,13 +60,12 @@ class Node {
       clock: { nowMs: () => time.now, clockMs: () => time.now },
       after: (delayMs, run) => void time.schedule(delayMs, run),
     });
-    // A replica of an older release waits for the first replica in its list.
-    if (!isOld) this.bootstrap.begin();
+    this.bootstrap.begin();
   }
 
   get hello(): Hello {
     const { cluster, id: sender } = this;
-    const intent = this.#isOld || cluster !== undefined ? undefined : this.bootstrap.intent;
+    const intent = cluster === undefined ? this.bootstrap.intent : undefined;
     const disk = { start: 1, promised: BALLOT_NONE, held: 0 };
     const who = { cluster, sender, process: '00000000000000aa', bootstrapped: cluster !== undefined };
     const rest = { receiver: undefined, ...PASSED_FIELDS, nonce: undefined };
@@ -129,8 +126,8 @@ class World {
   }
 
   /** Starts one process at a place. */
-  run(place: number, peers: readonly PeerAddress[], isOld = false): void {
-    this.nodes[place] ??= new Node(this, place, peers, isOld);
+  run(place: number, peers: readonly PeerAddress[]): void {
+    this.nodes[place] ??= new Node(this, place, peers);
   }
 
   /** No replica is a member of two clusters whose first replicas both still have their disks. */
@@ -214,19 +211,15 @@ test('a replica with a list takes in those without one, and two of them never th
   }
 });
 
-test('replicas with different lists say whose differs, and one beside an older release says what to do', () => {
+test('replicas with different lists say whose differs', () => {
   const differing = new World('differing');
   differing.start([listOf(0, 1, 2), listOf(0, 1), listOf(2, 1, 0)]);
-  const mixed = new World('mixed');
-  mixed.run(0, listOf(0, 1));
-  mixed.run(1, listOf(0, 1), true);
-  for (const world of [differing, mixed]) world.time.runUntil(SETTLED_MS);
-  assert.deepEqual([differing.clusters, mixed.clusters], [[], []]);
+  differing.time.runUntil(SETTLED_MS);
+  assert.deepEqual(differing.clusters, []);
   for (const node of differing.nodes) {
     const saying = node?.notices.filter((text) =>
       /^the replicas have different --peers: .* same --peers$/.test(text),
     );
     assert.equal(saying?.length, 1, node?.notices.join('\n'));
   }
-  assert.match(mixed.nodes[0]?.notices.join() ?? '', /runs an older release.*: start it with this release/);
 });

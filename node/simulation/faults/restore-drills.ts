@@ -33,7 +33,7 @@ interface Copy {
   readonly originalProcess: string;
   /** The machines that no firewall hides from the copy. */
   readonly reachable: readonly Machine[];
-  /** False if the peers answer probes like release 0.3.0. */
+  /** False to test whether the copy finds its original without the objections of the peers. */
   readonly getsObjections: boolean;
   hasMetOriginal: boolean;
 }

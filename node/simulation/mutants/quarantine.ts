@@ -18,7 +18,7 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
     file: 'src/process/original-search.ts',
     replace: 'process !== this.#options.process',
     by: 'false',
-    why: 'a copy dials peers of an earlier release, which then stop its original',
+    why: 'a copy dials peers that do not object, and they then stop its original',
   },
   {
     name: 'rival is recorded when it probes',

@@ -362,8 +362,8 @@ export interface DataStatus {
   readonly safeQuotaBytes: number;
   /** False while the cluster is exempt from the safe quota, as after an upgrade. */
   readonly isBudgetEnforced: boolean;
-  /** The values of the settings that the operator manages. Undefined before cluster version 4. */
-  readonly managedSettings: ReadonlyMap<string, string> | undefined;
+  /** The values of the settings that the operator manages. */
+  readonly managedSettings: ReadonlyMap<string, string>;
   /** The number of function libraries. */
   readonly libraries: number;
   /** The setting `search-default-dialect`. */

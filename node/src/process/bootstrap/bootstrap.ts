@@ -155,7 +155,9 @@ export class Bootstrap {
     const member = hellos.find((hello) => hello.cluster !== undefined);
     if (member !== undefined) return this.#reportFault('stranger', this.#isLeftOut(member));
     this.#faults.recovered('stranger', () => {});
-    const silent = answers.filter(({ hello }) => hello === undefined).map(({ target }) => peerText(target));
+    const silent = answers
+      .filter(({ hello }) => hello?.intent === undefined)
+      .map(({ target }) => peerText(target));
     if (silent.length > 0) return `waiting for ${silent.join(', ')}, which cannot be reached`;
     const fault = this.#disagreementIn(answers, nowMs);
     if (fault !== undefined) return this.#reportFault('bootstrap-waits', fault);
@@ -175,9 +177,6 @@ export class Bootstrap {
       if (target.claimedBy !== undefined && target.claimedBy !== hello.sender) {
         const [claims, answering] = [replicaText(target.claimedBy), replicaText(hello.sender)];
         return `replica ${claims} announces ${peerText(target)}, but replica ${answering} answers there: start ${claims} with a --host that all replicas can reach`;
-      }
-      if (hello.intent === undefined) {
-        return `${nameOf(hello)} is not ready to take part in bootstrapping`;
       }
       members.add(hello.sender);
     }

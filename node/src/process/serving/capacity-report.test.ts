@@ -18,7 +18,7 @@ const DATA = {
   configuredQuotaBytes: 0,
   safeQuotaBytes: 36 * MIB,
   isBudgetEnforced: true,
-  managedSettings: undefined,
+  managedSettings: new Map(),
   libraries: 0,
   searchDialect: 1,
   diskFull: false,

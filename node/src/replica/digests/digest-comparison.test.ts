@@ -100,7 +100,7 @@ test('a snapshot waits for a round that begins after its offer, and is dropped i
   }
 });
 
-test('peers of an earlier release neither outvote a replica nor hold up its snapshot', () => {
+test('peers that answer without digests neither outvote a replica nor hold up its snapshot', () => {
   const voters = new Voters();
   const { comparison } = voters.start(A, 10, 5);
   let isFetching = false;
