@@ -67,10 +67,7 @@ export function statusRecord(
     dataBytes: status.data.bytes,
     dataQuotaBytes: status.data.quotaBytes,
     ...capacityOf(status),
-    managedSettings:
-      status.data.managedSettings === undefined
-        ? null
-        : Array.from(status.data.managedSettings, ([name, value]) => ({ name, value })),
+    managedSettings: Array.from(status.data.managedSettings, ([name, value]) => ({ name, value })),
     gateways: status.gateways,
     slowedGateways: slowedGateways?.() ?? [],
     logReaders: (logReaders?.() ?? []).map((reader) => ({ ...reader, standby: reader.standby ?? null })),
