@@ -32,24 +32,24 @@ jobs:
           - check new-seeds
           - check spec spec-traces
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests run the sources of earlier releases.
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/prepare
       # The toolchains of the programs that the tests run. The last release of Python becomes `python3`.
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version: |
             3.12
             3.14
             3.15
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: test/programs/go/go.mod
           cache: false
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
@@ -68,7 +68,7 @@ jobs:
           SEED: ${{ startsWith(matrix.arguments, 'check ') && github.run_number || '' }}
       - name: Keep the pictures of the dashboards
         if: ${{ !cancelled() && matrix.arguments == 'check demo' }}
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: dashboards
           path: .check/dashboards

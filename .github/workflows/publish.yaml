@@ -24,13 +24,13 @@ jobs:
       name: github-pages
       url: ${{ steps.pages.outputs.base_url }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: docker/setup-buildx-action@v3
+      - uses: docker/setup-buildx-action@v4
       - run: echo "REPOSITORY=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
       - run: npm ci
       - name: Install the version of Helm that the gate has tested
@@ -39,7 +39,7 @@ jobs:
           eval "$tools"
           dirname "$(command -v helm)" >>"$GITHUB_PATH"
       - id: pages
-        uses: actions/configure-pages@v5
+        uses: actions/configure-pages@v6
       - run: .ci/package "$GITHUB_REF_NAME" "$REPOSITORY" "$RUNNER_TEMP/release" "$SITE_URL"
         env:
           SITE_URL: ${{ steps.pages.outputs.base_url }}
@@ -47,11 +47,11 @@ jobs:
         env:
           PAXOSKV_SITE_BASE: ${{ steps.pages.outputs.base_path }}
           PAXOSKV_SITE_SOURCE_URL: ${{ github.server_url }}/${{ github.repository }}/blob/${{ github.ref_name }}
-      - uses: actions/upload-pages-artifact@v4
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site/dist
       # The site comes first, so that no published alert links to a missing runbook.
-      - uses: actions/deploy-pages@v4
+      - uses: actions/deploy-pages@v5
       - name: Publish the images, the charts and the package
         env:
           GH_TOKEN: ${{ github.token }}
