@@ -4,7 +4,7 @@
 #   REPOSITORY=HOST/PATH docker buildx bake release --push       for amd64 and arm64, with SBOM and provenance
 
 variable "BASE_IMAGE" {
-  # The version of Node.js must be the one in package.json, which the tests run on. Renovate adds the digest.
+  # The workflows run the tests on this release of Node.js. Renovate adds the digest.
   default = "node:26.15.1-bookworm-slim"
 }
 

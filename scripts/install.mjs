@@ -1,11 +1,12 @@
 /**
  * Ensures that `node_modules` matches `package-lock.json`, so that `npm start` and `npm test` work in a fresh
- * checkout. This is plain JavaScript without dependencies, because it runs before anything is installed, on
- * any version of Node.js.
+ * checkout. This is plain JavaScript without dependencies, because it runs before anything is installed.
  *
  * As its last step, npm writes the installed tree to `node_modules/.package-lock.json`. Comparing that file
  * with the lockfile takes a few milliseconds, and also detects the effects of a manual `npm install`.
  */
+// oxlint-disable-next-line import/no-unassigned-import -- the check must run before the other modules
+import '../node/bin/require-node.mjs';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
@@ -13,22 +14,13 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const root = path.join(path.dirname(fileURLToPath(import.meta.url)), '..');
-const pinnedNode = path.join(root, 'node_modules/.bin/node');
-/**
- * An installation takes less than a minute, but npm waits forever if a download stalls in an install script.
- */
+/** An installation takes less than a minute, but npm waits very long for a registry that stalls. */
 const INSTALL_SECONDS = '300';
 
 if (!isInstalled()) {
   console.error('Installing dependencies (npm ci), once ...');
   await install();
 }
-// npm leaves the optional package `node` out if it lacks that release for this platform.
-if (!existsSync(pinnedNode)) {
-  const { installNearestNode } = await import('./runtime/nearest-node.mjs');
-  await installNearestNode();
-}
-
 linkPrograms('node');
 
 async function install() {

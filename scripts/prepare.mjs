@@ -1,8 +1,6 @@
-/**
- * npm runs this before it packs PaxosKV or installs it from git or a path. Plain JavaScript, for whatever
- * Node.js the machine has.
- */
-import { spawnSync } from 'node:child_process';
+/** npm runs this before it packs PaxosKV or installs it from git or a path. */
+// oxlint-disable-next-line import/no-unassigned-import -- the check must run before the other modules
+import '../node/bin/require-node.mjs';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
@@ -13,16 +11,8 @@ const isForCheckout =
 
 if (isForCheckout) process.exit(0);
 if (!existsSync('node_modules/.bin/tsc')) {
-  console.error(
-    `Building PaxosKV needs Node.js 26 and TypeScript: run "npm ci" in ${process.cwd()} first, which installs both.`,
-  );
+  console.error(`Building PaxosKV needs TypeScript: run "npm ci" in ${process.cwd()} first.`);
   process.exit(1);
-}
-if (!process.features.typescript) {
-  // npm has left the optional package `node` out, as it does on macOS.
-  const { installNearestNode } = await import('./runtime/nearest-node.mjs');
-  const { status } = spawnSync(await installNearestNode(), process.argv.slice(1), { stdio: 'inherit' });
-  process.exit(status ?? 1);
 }
 // Suppress the warning that type stripping is experimental.
 process.removeAllListeners('warning');

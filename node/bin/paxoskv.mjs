@@ -2,4 +2,4 @@
 /** Runs a cluster on this machine. */
 import { launch } from './launch.mjs';
 
-await launch('paxoskv', 'local/main', { endsWithNpm: true });
+await launch('paxoskv', 'local/main');

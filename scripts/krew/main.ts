@@ -64,7 +64,7 @@ function archiveFor(platform: string): Archive {
   const cwd = mkdtempSync(path.join(tmpdir(), 'paxoskv-runtime-'));
   try {
     // Not every release exists for every platform, so npm picks the closest one.
-    const runtime = `${RUNTIMES.get(platform)}@>=${manifest.config.oldestNode} <=${process.versions.node}`;
+    const runtime = `${RUNTIMES.get(platform)}@${manifest.engines.node} <=${process.versions.node}`;
     const packed = execFileSync('npm', ['pack', runtime, '--loglevel=error'], {
       cwd,
       encoding: 'utf8',

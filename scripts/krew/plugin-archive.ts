@@ -27,8 +27,8 @@ export function writeArchive(folder: string, platform: string, runtime: string):
     for (const file of ['LICENSE', LAUNCHER, ...importedFiles('operator/plugin/main.ts')])
       cpSync(path.join(ROOT, file), path.join(content, file));
     for (const file of ['LICENSE', 'bin/node'])
-      cpSync(path.join(runtime, file), path.join(content, 'node_modules/node', file));
-    chmodSync(path.join(content, 'node_modules/node/bin/node'), 0o755);
+      cpSync(path.join(runtime, file), path.join(content, 'runtime', file));
+    chmodSync(path.join(content, 'runtime/bin/node'), 0o755);
     writeFileSync(path.join(content, 'package.json'), '{ "type": "module" }\n');
     // These options make the archive reproducible.
     const alike = [

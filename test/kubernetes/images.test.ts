@@ -68,15 +68,19 @@ test('the build and the compose file are of this release', () => {
   assert.ok(read('deploy/compose.yaml').includes(NODE_IMAGE));
 });
 
-test('the released images have the Node.js that the tests run on, and Renovate finds their base', () => {
+test('the released images pin a supported Node.js, and Renovate finds their base', () => {
   const bake = read('docker-bake.hcl');
-  const { node } = (JSON.parse(read('package.json')) as { config: { node: string } }).config;
+  const { engines } = JSON.parse(read('package.json')) as { engines: { node: string } };
+  const [major, minor] = engines.node.match(/\d+/g) ?? [];
   const { customManagers } = JSON.parse(read('renovate.json')) as {
     customManagers: [{ matchStrings: [string] }];
   };
   const { depName, currentValue } = new RegExp(customManagers[0].matchStrings[0]).exec(bake)?.groups ?? {};
-  assert.equal(`${depName}:${currentValue}`, `node:${node}-bookworm-slim`);
-  const latestOfMajor = `node:${Number.parseInt(node, 10)}-bookworm-slim`;
+  const pinned = new RegExp(`^node:${major}\\.(\\d+)\\.\\d+-bookworm-slim$`).exec(
+    `${depName}:${currentValue}`,
+  );
+  assert.ok(Number(pinned?.[1]) >= Number(minor), currentValue);
+  const latestOfMajor = `node:${major}-bookworm-slim`;
   for (const file of ['Dockerfile.node', 'Dockerfile.operator'])
     assert.ok(read(file).includes(`ARG BASE_IMAGE=${latestOfMajor}\n`), file);
 });
@@ -88,11 +92,7 @@ test('no package in the images depends on the platform that installs it', () => 
   const native = Object.entries(packages).filter(
     ([, entry]) => !('dev' in entry) && ('cpu' in entry || 'hasInstallScript' in entry),
   );
-  // Only the workspace `scripts/runtime` needs this package, and no image has that workspace.
-  assert.deepEqual(
-    native.map(([place]) => place),
-    ['node_modules/node'],
-  );
+  assert.deepEqual(native, []);
   for (const file of ['Dockerfile.node', 'Dockerfile.operator'])
-    assert.doesNotMatch(read(file), /scripts\/runtime|npm ci (?!--workspace )/, file);
+    assert.doesNotMatch(read(file), /npm ci (?!--workspace )/, file);
 });

@@ -9,7 +9,8 @@ import { test } from 'node:test';
 test('an installation that hangs is ended with all of its processes, and the message says what to do', (t) => {
   const cwd = mkdtempSync(path.join(tmpdir(), 'paxoskv-install-'));
   t.after(() => rmSync(cwd, { recursive: true }));
-  cpSync(path.join(import.meta.dirname, '../../scripts/install.mjs'), path.join(cwd, 'scripts/install.mjs'));
+  for (const file of ['scripts/install.mjs', 'node/bin/require-node.mjs'])
+    cpSync(path.join(import.meta.dirname, '../..', file), path.join(cwd, file));
   writeFileSync(
     path.join(cwd, 'package.json'),
     JSON.stringify({ scripts: { preinstall: 'flock held sleep 100' } }),

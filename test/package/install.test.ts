@@ -3,12 +3,10 @@
  * for dependencies and for other versions of Node.js.
  */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { after, before, describe, test, type TestContext } from 'node:test';
+import { after, before, test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { addressesOf } from '../../node/local/options.ts';
 import { runbookAnnotations } from '../../monitoring/alerts/alert.ts';
@@ -19,18 +17,16 @@ import { RespConnection } from '../testing/resp-connection.ts';
 import { Project } from './testing/project.ts';
 
 const ROOT = path.join(import.meta.dirname, '../..');
-const OLDEST_NODE = `${manifest.config.oldestNode}.0`;
+const OLDEST_NODE = `${manifest.engines.node.replace('>=', '')}.0`;
 
 const top = mkdtempSync(path.join(tmpdir(), 'paxoskv-package-'));
 const tarball = path.join(top, `paxoskv-${PAXOSKV_VERSION}.tgz`);
 const installed = new Project(path.join(top, 'from-tarball'));
-const node20 = new Project(path.join(top, 'node-20'));
 
 before(() => {
   installed.run(`cd '${ROOT}' && npm pack --pack-destination ${top}`);
   installed.run(`npm install ${tarball}`);
   installed.run(`npm install --global --prefix ${top}/global ${tarball}`);
-  node20.run('npm install node@20');
 });
 after(() => rmSync(top, { recursive: true }));
 
@@ -39,9 +35,11 @@ test('the command in the annotation of an alert prints its runbook', () => {
   assert.match(installed.run(`export npm_config_prefix=${top}/global; ${command}`), /^# PaxosKVNoLeader\n/);
 });
 
-function projectOnNode20(name: string): Project {
-  const project = new Project(path.join(top, name));
-  project.node = path.join(node20.directory, 'node_modules/node/bin/node');
+function projectOnNode(version: string): Project {
+  const runtime = new Project(path.join(top, `node-${version}`));
+  runtime.run(`npm install node@${version}`);
+  const project = new Project(path.join(top, `on-node-${version}`));
+  project.node = path.join(runtime.directory, 'node_modules/node/bin/node');
   return project;
 }
 
@@ -52,11 +50,6 @@ function gitUrl(name: string): string {
     `git init --bare ${top}/${name} && ${git} add --all && ${git} commit --quiet --no-gpg-sign --message test`,
   );
   return `git+file://${top}/${name}`;
-}
-
-/** Variables that point npm to a registry on this machine, with an empty cache. */
-function registry(port: number): string {
-  return `npm_config_registry=http://127.0.0.1:${port} npm_config_noproxy=127.0.0.1 npm_config_cache=${top}/npm`;
 }
 
 function replicaCommand(portBase: number): string {
@@ -129,111 +122,39 @@ test('a global installation puts the programs on the path', () => {
   assert.equal(installed.run(`${top}/global/bin/paxoskv-replica --version`), `paxoskv ${PAXOSKV_VERSION}`);
 });
 
-test('with a Node.js that is new enough, nothing downloads another', () => {
-  assert.equal(installed.run('find node_modules cache -type f -name node'), '');
+test('the package has the manual without the pages for contributors', () => {
+  const docs = path.join(installed.directory, 'node_modules/paxoskv/docs');
+  assert.ok(existsSync(path.join(docs, 'start/install.md')));
+  assert.ok(!existsSync(path.join(docs, 'internals')));
 });
 
-describe('from a tarball, on Node.js 20', () => {
-  let project: Project;
-  const downloads = (): string => project.run('find cache -name node -o -name "download-*"');
+test('a cluster ends with the npx that started it', async (t) => {
+  const command = `npx --no-install paxoskv --dir single --replicas 1 --port-base ${await freePortBase(1)}`;
+  const cluster = await installed.start(t, command, /The cluster is ready/);
+  await cluster.stop();
+});
 
-  before(() => {
-    project = projectOnNode20('on-node-20');
-    project.run(`npm install --ignore-scripts ${tarball}`);
-  });
-
-  test('a download that fails says why, and leaves nothing behind', async (t) => {
-    const stalled = createServer((socket) => socket.on('error', () => undefined).resume()).listen(
-      0,
-      '127.0.0.1',
-    );
-    await once(stalled, 'listening');
-    t.after(() => stalled.close());
-    const stalls = registry((stalled.address() as AddressInfo).port);
-    for (const [settings, reason] of [
-      [registry(await freePortBase(1)), /ECONNREFUSED.*try: check the registry/s],
-      [`${stalls} PAXOSKV_INSTALL_SECONDS=1`, /did not finish within 1 s/],
-      [`XDG_CACHE_HOME=${tarball}`, /try: set XDG_CACHE_HOME/],
-      ['-u HOME -u XDG_CACHE_HOME', /try: set HOME/],
-    ] as const) {
-      const { status, stderr } = project.attempt(`env ${settings} paxosctl --version`);
-      assert.match(stderr, /or newer is needed, this is 20\./);
-      assert.match(stderr, reason);
+test('on an older Node.js, each program says which release it needs', () => {
+  for (const version of ['16', '24']) {
+    const project = projectOnNode(version);
+    for (const program of Object.keys(manifest.bin)) {
+      const { status, stderr } = project.attempt(`${top}/global/bin/${program} --version`);
+      assert.match(stderr, new RegExp(`^PaxosKV needs Node.js 26.10 or newer, but .+ is ${version}\\.`));
       assert.equal(status, 2);
     }
-    const interrupted = await project.start(t, `env ${stalls} paxosctl --version`, /Downloading/);
-    assert.equal(await interrupted.stop(), 'SIGTERM');
-    assert.equal(downloads(), '');
-  });
-
-  test('two programs can start at once, and later ones need no download', () => {
-    const lines = project.run('paxosctl --version & paxoskv --version && wait $!').split('\n');
-    assert.deepEqual(lines.toSorted(), [`paxosctl ${PAXOSKV_VERSION}`, `paxoskv ${PAXOSKV_VERSION}`]);
-    assert.match(downloads(), /^cache\/paxoskv\/[^/]+\/node$/);
-    assert.equal(project.attempt('paxoskv-replica --version').stderr, '');
-  });
-
-  test('a global installation that was made with a newer Node.js runs, and stays unchanged', () => {
-    assert.equal(project.run(`${top}/global/bin/paxosctl --version`), `paxosctl ${PAXOSKV_VERSION}`);
-    assert.equal(project.run(`find ${top}/global -newer package.json`), '');
-  });
-
-  test('exit codes and signals pass through, and no replica outlives SIGKILL', async (t) => {
-    assert.equal(project.attempt('paxosctl status --endpoints').status, 2);
-    const command = replicaCommand(await freePortBase(1));
-    for (const [signal, end] of [
-      ['SIGINT', 0],
-      ['SIGKILL', 'SIGKILL'],
-      ['SIGTERM', 0],
-    ] as const) {
-      const replica = await project.start(t, command, /\blead/);
-      process.kill(replica.pid, 'SIGUSR2');
-      await replica.prints(/SIGUSR2/);
-      assert.equal(await replica.stop(signal), end);
-    }
-  });
-
-  test('a signal to the process group reaches the program once', async (t) => {
-    const replica = await project.start(t, replicaCommand(await freePortBase(1)), /\blead/);
-    const groups = project.run('ps -A -o pgid=');
-    assert.equal(groups.split('\n').filter((group) => Number(group) === replica.pid).length, 1);
-    process.kill(-replica.pid, 'SIGUSR2');
-    await replica.prints(/SIGUSR2/);
-  });
-
-  test('a cluster ends with the npx that started it', async (t) => {
-    const command = `npx --no-install paxoskv --replicas 1 --port-base ${await freePortBase(1)}`;
-    const cluster = await project.start(t, command, /The cluster is ready/);
-    await cluster.stop();
-  });
-
-  test('a package that npm was not allowed to build says so', () => {
-    const { status, stderr } = project.attempt('rm -r node_modules/paxoskv/dist && paxoskv');
-    assert.match(stderr, /was not built.*try: install it again/s);
-    assert.equal(status, 2);
-  });
+  }
 });
 
-test(`from a git URL, Node.js 20 runs the programs, and prefers ${OLDEST_NODE} beside it to a download`, async (t) => {
-  const project = projectOnNode20('from-git');
+test(`from a git URL, Node.js ${OLDEST_NODE} builds the package and runs a cluster`, async (t) => {
+  const project = projectOnNode(OLDEST_NODE);
   project.run(`npm install ${gitUrl('paxoskv.git')}`);
-  const withEarlierDownload = `XDG_CACHE_HOME=${top}/on-node-20/cache`;
-  assert.equal(
-    project.run(`${withEarlierDownload} npx --no-install paxoskv --version`),
-    `paxoskv ${PAXOSKV_VERSION}`,
-  );
-  project.run(`npm install node@${OLDEST_NODE}`);
   await useCluster(t, project);
-  assert.equal(project.run('find cache -name node'), '');
 });
 
-test('Node.js 20 installs from a git URL although the package `node` fails, as it does on macOS', () => {
-  const project = projectOnNode20('without-runtime');
-  const preload = path.join(top, 'without-runtime.cjs');
-  const mark = path.join(top, 'has-failed');
-  const fail = `require('node:fs').writeFileSync('${mark}', ''), process.exit(1)`;
-  writeFileSync(preload, `if (/installArchSpecificPackage/.test(process.argv[1])) ${fail};`);
-  project.run(`NODE_OPTIONS='--require ${preload}' npm install ${gitUrl('without-runtime.git')}`);
-  assert.ok(existsSync(mark));
-  assert.ok(existsSync(path.join(project.directory, 'node_modules/paxoskv/dist/client/client.js')));
+test('a package that npm was not allowed to build says so', () => {
+  const { status, stderr } = installed.attempt(
+    'mkdir unbuilt && cp -r node_modules/paxoskv/node unbuilt && node unbuilt/node/bin/paxoskv.mjs',
+  );
+  assert.match(stderr, /was not built.*try: install it again/s);
+  assert.equal(status, 2);
 });

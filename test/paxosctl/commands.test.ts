@@ -424,7 +424,7 @@ test('paxosctl refuses arguments that make no sense by option, value and rule, w
   assert.ok(!existsSync('/nowhere'));
 });
 
-test('paxosctl starts with whatever Node.js the machine has', () => {
+test('paxosctl starts with the Node.js on the PATH', () => {
   const program = path.join(import.meta.dirname, '../../node/bin/paxosctl.mjs');
   const said = spawnSync(program, ['status', '--endpoints', '127.0.0.1:1'], { encoding: 'utf8' });
   assert.equal(said.error, undefined);

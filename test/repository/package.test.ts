@@ -7,7 +7,7 @@ import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { shippedSources } from '../../scripts/dist.ts';
 
 type Manifest = Record<
-  'dependencies' | 'peerDependencies' | 'peerDependenciesMeta' | 'config' | 'optionalDependencies',
+  'dependencies' | 'peerDependencies' | 'peerDependenciesMeta' | 'engines',
   Record<string, unknown>
 > & { version: string };
 
@@ -46,12 +46,7 @@ test('checkouts and images have the optional packages, in the versions that the 
 
 test('the programs agree with package.json on the release and on the oldest Node.js', () => {
   assert.equal(manifest.version, PAXOSKV_VERSION);
-  const [, major, minor] = /\[MAJOR, MINOR\] = \[(\d+), (\d+)\]/.exec(read('node/bin/launch.mjs')) ?? [];
-  assert.equal(manifest.config['oldestNode'], `${major}.${minor}`);
-});
-
-test('a checkout and the installed programs use the same pinned release of Node.js', () => {
-  const runtime = JSON.parse(read('scripts/runtime/package.json')) as Manifest;
-  assert.match(String(manifest.config['node']), /^\d+\.\d+\.\d+$/);
-  assert.deepEqual(runtime.optionalDependencies, { node: manifest.config['node'] });
+  const [, major, minor] =
+    /\[MAJOR, MINOR\] = \[(\d+), (\d+)\]/.exec(read('node/bin/require-node.mjs')) ?? [];
+  assert.equal(manifest.engines['node'], `>=${major}.${minor}`);
 });

@@ -71,7 +71,7 @@ export interface ReleasePrograms {
  * Node.js caches compiled code by path, and a replica takes several seconds to start without that cache.
  *
  * The release runs with the current packages, so those that only releases need must remain as development
- * dependencies: sorted-btree for 0.1.0, and aws4 for the paxosctl of 0.2.0 and 0.3.0.
+ * dependencies: sorted-btree for 0.1.0.
  */
 export function sourcesOf({ commit }: Release): string {
   const folder = path.join(UNPACKED, commit);

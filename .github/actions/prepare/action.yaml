@@ -4,11 +4,14 @@ description: Prepares an Ubuntu runner, so that root can run .ci/run in the chec
 runs:
   using: composite
   steps:
-    # This version only starts npm, which installs the version that package.json pins.
-    - uses: actions/setup-node@v5
+    - name: Find the release of Node.js that the images contain
+      id: images
+      shell: bash
+      run: sed -nE 's/.*"node:([0-9.]+)-.*/node=\1/p' docker-bake.hcl >>"$GITHUB_OUTPUT"
+    - uses: actions/setup-node@v7
       with:
-        node-version: 26
-    - uses: mamba-org/setup-micromamba@v2
+        node-version: ${{ steps.images.outputs.node }}
+    - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none
     - name: Raise the inotify limits for the nodes of kind

@@ -1,4 +1,4 @@
-/** Some releases of Node.js never match an IPv6 address with a certificate. The pinned release must. */
+/** Some releases of Node.js never match an IPv6 address with a certificate. A supported one must. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -13,7 +13,7 @@ test('V8 knows every flag that a replica sets', () => {
   assert.deepEqual({ status, stderr }, { status: 0, stderr: '' });
 });
 
-test('the flag that speeds up loading is used with the pinned Node.js, and is off by default', () => {
+test('the flag that speeds up loading is used with this Node.js, and is off by default', () => {
   assert.ok(run('--v8-options').stdout.includes(`default: --no-${PROPORTIONAL_FLAG}\n`));
   assert.ok(HAS_PROPORTIONAL_FLAG);
 });

@@ -13,9 +13,8 @@ const REGISTRY_REQUEST_MS_MAX = 30_000;
 
 export interface Running {
   readonly pid: number;
-  prints(sign: RegExp): Promise<void>;
   /** Resolves with the exit code or the signal, once every process that shares its output has ended. */
-  stop(signal?: NodeJS.Signals): Promise<unknown>;
+  stop(): Promise<unknown>;
 }
 
 export class Project {
@@ -42,25 +41,21 @@ export class Project {
 
   /** Resolves when the program has printed `sign`. */
   async start(t: TestContext, command: string, sign: RegExp): Promise<Running> {
-    // Without the terminal of the test run, in whose foreground the launcher does not forward SIGINT.
-    const child = spawn('sh', ['-c', `exec ${command} 2>&1`], { ...this.#options, detached: true });
+    const child = spawn('sh', ['-c', `exec ${command} 2>&1`], this.#options);
     const closed = once(child, 'close');
-    const stop = async (signal?: NodeJS.Signals): Promise<unknown> => {
-      child.kill(signal);
+    const stop = async (): Promise<unknown> => {
+      child.kill();
       await inTime(`${command} ends`, closed);
       return child.exitCode ?? child.signalCode;
     };
     t.after(() => stop());
     let output = '';
     child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));
-    const prints = async (expected: RegExp): Promise<void> => {
-      await eventually(
-        () => `${command} prints ${String(expected)}: ${output}`,
-        () => expected.test(output),
-      );
-    };
-    await prints(sign);
-    return { pid: child.pid as number, prints, stop };
+    await eventually(
+      () => `${command} prints ${String(sign)}: ${output}`,
+      () => sign.test(output),
+    );
+    return { pid: child.pid as number, stop };
   }
 
   get #options(): { cwd: string; env: NodeJS.ProcessEnv } {
