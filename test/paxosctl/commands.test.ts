@@ -9,6 +9,7 @@ import type { AddressInfo } from 'node:net';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { EMPTY_FIGURES } from '../../node/lib/admin-api/testing/empty-figures.ts';
 import { PAXOSKV_VERSION } from '../../node/lib/release.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { jsonOf, paxosctl, paxosctlAt, statusOnceLed, succeeded, succeeds } from '../testing/paxosctl.ts';
@@ -260,8 +261,10 @@ test('paxosctl backup leaves no file behind when what comes in is damaged, break
     adminPort: 5,
   };
   const status = {
-    release: '0.1.0',
-    version: 1,
+    ...EMPTY_FIGURES,
+    release: '0.6.0',
+    version: 7,
+    supports: 7,
     id: `${id}1`,
     cluster: 'c'.repeat(32),
     role: 'leader',
