@@ -11,10 +11,6 @@ export const UNSEEN_MUTANTS: Readonly<Record<string, readonly string[]>> = {
     'lease judged by the time of the last tick',
     'lease ignored for the target of any leader',
   ],
-  'It only delays or stalls the cluster, which the specification allows': [
-    'transfer target told to campaign too early',
-    'read waits for a replica that was removed',
-  ],
   'It changes which processes may connect, which no step of the core shows': [
     'older copy of a disk not detected',
     'rival displaces a linked process',

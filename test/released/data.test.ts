@@ -284,8 +284,8 @@ async function assertTypesWork(cluster: RealCluster, release: Release, kept: str
   assert.deepEqual(popped, ['awaited:list', 'job']);
   if (release.version >= 6)
     assert.deepEqual(
-      await useIndexes(cluster, partsOf(kept)),
-      recorded(release.name, `data/${kept}.searches.json`),
+      comparable(await useIndexes(cluster, partsOf(kept)), release),
+      comparable(recorded(release.name, `data/${kept}.searches.json`) as object, release),
     );
   if (release.version >= 7)
     assert.deepEqual(
@@ -301,5 +301,16 @@ function withoutEnded(keys: Content['keys']): Content['keys'] {
       const deadlineMs = Number(/deadline (-?\d+)/.exec(told)?.[1]);
       return deadlineMs < 0 || deadlineMs > nowMs;
     }),
+  );
+}
+
+/** From version 7 on, a typed word outranks its stem, so the scores of `dog` and `dogs` differ from version 6. */
+function comparable(replies: object, { version }: Release): object {
+  if (version > 6) return replies;
+  return Object.fromEntries(
+    Object.entries(replies).map(([request, reply]: [string, string]) => [
+      request,
+      request.includes('hashes dog WITHSCORES') ? reply.replaceAll(/\$\d+\r\n0\.\d+\r\n/g, '') : reply,
+    ]),
   );
 }

@@ -85,14 +85,11 @@ const ARCHIVE_STATUS = object({
   nextBackupAt: nullable(TIME),
   /** The position up to which the log is archived. */
   log: withDefault(object({ slot: number, time: TIME }), null),
-  /** How far that time was ahead of the archiver's clock, or 0. Releases up to 0.4.0 do not report it. */
+  /** How far that time was ahead of the archiver's clock, or 0. */
   logTimeLeadMs: optional(number),
   /** The windows, oldest first. There are several if the archived log has gaps. */
   windows: listOf(RESTORABLE_WINDOW),
-  /**
-   * The number of backups and log files whose deletion waits for a retention policy or a hold. Releases up to
-   * 0.5.0 do not report it.
-   */
+  /** The number of backups and log files whose deletion waits for a retention policy or a hold. */
   lockedFiles: optional(number),
   /** The error of the last attempt at each task, or null if it succeeded. */
   errors: object({ backup: nullable(text), log: nullable(text), retention: nullable(text) }),

@@ -34,14 +34,6 @@ export const CLOCK_MUTANTS: readonly Mutant[] = [
     },
   },
   {
-    name: 'clock accident: give refuses a new shard that is behind',
-    file: READINESS,
-    replace: '!isCurrent && status.target !== null',
-    by: 'status.target !== null',
-    why: 'no split succeeds for hours after the clocks of its source were ahead',
-    subject: 'shards',
-  },
-  {
     name: 'clock accident: new shard waits for the time of give',
     file: 'src/replica/time/time-keeper.ts',
     replace: 'if (replication?.target)',

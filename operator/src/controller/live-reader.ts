@@ -88,6 +88,7 @@ export class LiveReader implements ClusterReader<Observation> {
       status,
       pods,
       wantedImage: spec.image,
+      gatewayImage: spec.gateway?.image,
       template: objects.statefulSet && templateOf(objects.statefulSet),
       lowShard: lowShardOf(dependencies.cached, asked),
     });

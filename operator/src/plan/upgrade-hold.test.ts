@@ -94,3 +94,12 @@ test('a stray pod of an earlier release does not keep the operator from a cluste
   const earlierReleases = new Map([['demo-3', '0.5.0']]);
   assert.equal(keptBy({ ...evidence({ clusterVersion: 7 }), earlierReleases }), undefined);
 });
+
+test('gateways that are pinned to an earlier release hold the image, even if no replica has seen them', () => {
+  const current = evidence({ supports: 7, clusterVersion: 7 });
+  const asleep = { ...current, ...SILENT, pods: [], template: { image: OLD, podCount: 0 } };
+  for (const given of [current, asleep]) {
+    assert.equal(upgradeHoldOf({ ...given, gatewayImage: 'mirror/node:0.5.0' })?.cause, 'gateways');
+    assert.equal(keptBy({ ...given, gatewayImage: 'mirror/node:0.6.0' }), undefined);
+  }
+});

@@ -20,6 +20,8 @@ export const IMAGE_HELD = 'ImageHeld';
 
 export interface UpgradeEvidence extends Pick<Observed, 'status' | 'pods' | 'reports' | 'earlierReleases'> {
   readonly wantedImage: string;
+  /** `spec.gateway.image`. A replica recognizes a gateway's release only once that has had a connection. */
+  readonly gatewayImage?: string | undefined;
   /** The image and the number of pods of the StatefulSet, if it exists. */
   readonly template: { readonly image: string | undefined; readonly podCount: number } | undefined;
   /** Another shard that serves below `SERVED_VERSION`, or at an unknown version. */
@@ -48,7 +50,9 @@ export function upgradeHoldOf(evidence: UpgradeEvidence): UpgradeHold | undefine
   if (image === wantedImage) return undefined;
   if (lowShard !== undefined)
     return { cause: 'version', version: lowShard.version, shard: lowShard.name, image, wantedImage };
-  const gateways = isAwake ? earlierGatewaysOf(evidence, pods) : undefined;
+  const isPinnedLow = (versionOfTag(evidence.gatewayImage ?? '') ?? Infinity) < SERVED_VERSION;
+  const gateways =
+    (isAwake ? earlierGatewaysOf(evidence, pods) : undefined) ?? (isPinnedLow ? [] : undefined);
   return gateways && { cause: 'gateways', gateways, image, wantedImage };
 }
 
@@ -109,12 +113,17 @@ export function isLeftAlone(observed: Observed): boolean {
 }
 
 /** Says why the pods keep their image, and what to do. */
-export function explainHold({ upgradeHold: hold, spec, documentation }: Observed): Step | undefined {
+export function explainHold({ upgradeHold: hold, spec, status, documentation }: Observed): Step | undefined {
   if (hold === undefined) return undefined;
   const cold =
     'set spec.hibernated to true, wait for the condition Hibernated, change spec.image, and remove spec.hibernated';
   const see = `See ${documentation}/operate/older-data.md`;
   const kept = `the pods keep ${hold.image} instead of ${hold.wantedImage}, because`;
+  if (hold.cause === 'release' && status.recovery?.done === false)
+    return stuck(
+      'ReleaseUnsupported',
+      `the cluster runs release ${hold.release}, which this operator cannot manage, and its recovery is unfinished. Finish the recovery with the operator of release ${PREVIOUS_RELEASE}. ${see}`,
+    );
   if (hold.cause === 'release')
     return stuck(
       'ReleaseUnsupported',

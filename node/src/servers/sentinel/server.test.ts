@@ -58,21 +58,21 @@ async function exchange(port: number, ...requests: readonly string[]): Promise<s
   return (await text(socket)).replaceAll('\r\n', ' ').trim();
 }
 
-test('it describes one master without replicas, and the other Sentinels', async (t) => {
+test('it describes the master, its replicas and the other Sentinels', async (t) => {
   const port = await serve(t);
   for (const [request, reply] of [
     ['SENTINEL get-master-addr-by-name m', /^\*2 \$3 kv2 \$4 6379$/],
     ['SENTINEL get-master-addr-by-name other', /^\*-1$/],
     ['SENTINEL MASTER other', /^-ERR No such master with that name$/],
     ['SENTINEL MASTERS', /^\*1 .* ip \$3 kv2 .* flags \$6 master .* num-other-sentinels \$1 1 /],
-    ['SENTINEL REPLICAS m', /^\*0$/],
+    ['SENTINEL REPLICAS m', /^\*1 .* ip \$3 kv1 .* flags \$5 slave /],
     ['SENTINEL SENTINELS m', /^\*1 .* ip \$3 kv2 \$4 port \$5 26379 .* flags \$8 sentinel$/],
     ['SENTINEL CKQUORUM m', /^\+OK 2 usable/],
     ['SENTINEL MASTER', /^-ERR wrong number of arguments for 'sentinel\|master'/],
     ['SENTINEL FAILOVER m', /^-ERR SENTINEL FAILOVER is not supported: the cluster elects/],
     ['SENTINEL constructor', /^-ERR unknown subcommand 'constructor'/],
     ['ROLE', /^\*2 \$8 sentinel \*1 \$1 m$/],
-    ['INFO', /redis_mode:sentinel .* master0:name=m,status=ok,address=kv2:6379,slaves=0,sentinels=2/],
+    ['INFO', /redis_mode:sentinel .* master0:name=m,status=ok,address=kv2:6379,slaves=1,sentinels=2/],
     ['HELLO 3\r\nSENTINEL MASTER m', /^%6 .* mode \$8 sentinel .* %10 \$4 name \$1 m /],
     ['CLIENT SETNAME a\r\nCLIENT GETNAME\r\nQUIT\r\nPING', /^\+OK \$1 a \+OK$/],
     ['CLIENT TRACKING ON OPTIN\r\nCLIENT NO-EVICT on\r\nCLIENT NO-TOUCH OFF', /^\+OK \+OK \+OK$/],

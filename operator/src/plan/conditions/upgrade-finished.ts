@@ -40,6 +40,8 @@ function outlookOf(state: ClusterState, { leader, members }: ClusterView, versio
   if (leader.report?.replication?.role === 'standby')
     return 'This standby takes the version of its primary, so the upgrade finishes there.';
   const untilMs = rollbackUntilMs(state);
+  if (untilMs !== undefined && (state.observed.spec.maxClusterVersion ?? Infinity) < version)
+    return `No replica has spec.engine.maxClusterVersion yet, so the upgrade finishes at ${minuteText(untilMs)} unless a pod restarts with it.`;
   if (untilMs !== undefined)
     return `You can roll back until ${minuteText(untilMs)}, when it finishes by itself. To finish it now, set spec.clusterVersion to ${version}.`;
   const obstacles = leader.report?.upgrade?.obstacles.join('; ');
