@@ -21,7 +21,7 @@ export const SLOW_FILES: readonly string[] = [
   'test/upgrade/same-rules-odd.test.ts',
   'test/upgrade/same-rules-even.test.ts',
   'test/upgrade/large-stores.test.ts',
-  'test/upgrade/held-version.test.ts',
+  'test/upgrade/rollback.test.ts',
   'test/durability/old-copies.test.ts',
   'test/monitoring/dashboards.test.ts',
   'test/load/real-load.test.ts',
@@ -40,7 +40,6 @@ export const SLOW_FILES: readonly string[] = [
   'test/load/real-sizes.test.ts',
   'test/monitoring/console-faults.test.ts',
   'test/http/watch.test.ts',
-  'test/upgrade/newer-command.test.ts',
   'test/upgrade/rolling-restart.test.ts',
 ];
 

@@ -59,7 +59,7 @@ export const GATE: readonly Stage[] = [
   {
     name: 'releases',
     commands: [
-      `npm test -- --fail-on-skip test/released/ ${tests('upgrade', ['large-stores', 'rolling-restart', 'same-rules-even', 'same-rules-odd'])}`,
+      `npm test -- --fail-on-skip test/released/ ${tests('upgrade', ['cold', 'large-stores', 'rolling-restart', 'same-rules-even', 'same-rules-odd'])}`,
     ],
     needs: ['git history'],
   },

@@ -28,7 +28,7 @@ export const MEMBER_TRUST: Command = {
       throw refused(`replica ${id} does not respond`, 'start it, or specify its admin port with --endpoints');
     }
     const { endpoint, status } = replica;
-    if (status.quarantined !== true) {
+    if (!status.quarantined) {
       const detail = `${id} is not quarantined`;
       output.result({ done: true, already: true, detail, endpoint }, detail);
       return EXIT.ok;

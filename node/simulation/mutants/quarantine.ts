@@ -29,7 +29,7 @@ export const QUARANTINE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'copy is not quarantined',
-    file: 'src/replica/assemble.ts',
+    file: 'src/replica/layers/base.ts',
     replace: 'isCopy = options.copied !== undefined',
     by: 'isCopy = false',
     why: 'a replica that has forgotten its votes votes again',
