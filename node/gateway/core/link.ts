@@ -163,7 +163,9 @@ export class Link implements ReplicaFrames, MeasuredLink {
 
   status(status: LinkStatus): void {
     if (this.#isClosed) return;
-    if (status.version > 0 && status.version < VERSION_SERVED_MIN) return this.close(VERSION_BELOW_SERVED);
+    // A replica that has joined no cluster knows no version.
+    const hasVersion = status.cluster !== '' && status.version > 0;
+    if (hasVersion && status.version < VERSION_SERVED_MIN) return this.close(VERSION_BELOW_SERVED);
     this.#noteFrame();
     this.#lastStatus = status;
     this.#members = status.members ?? this.#members;
