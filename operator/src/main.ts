@@ -89,7 +89,7 @@ const health = new HealthServer({
   live: {},
   // A standby process is always ready.
   ready: Object.fromEntries(
-    controller.required.map((informer, index) => {
+    controller.informers.map((informer, index) => {
       const check = informerCheck(informer);
       return [`${informer.resource}-${index}`, () => (election.leads ? check() : undefined)];
     }),

@@ -65,7 +65,7 @@ function versionFor(groups: readonly Group[]): number {
   // The upgrade to the previous release must be finished before a rolling upgrade to this one can begin.
   if (groups.some(({ leader }) => (leader.status.version ?? 0) < VERSION_SERVED_MIN))
     return VERSION_SERVED_MIN;
-  const supported = groups.flatMap(({ reached }) => reached.map(({ status }) => status.supports ?? 0));
+  const supported = groups.flatMap(({ reached }) => reached.map(({ status }) => status.supports));
   return Math.max(VERSION, ...supported);
 }
 

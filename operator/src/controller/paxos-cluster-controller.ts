@@ -75,8 +75,6 @@ export interface ControllerOptions {
 }
 
 export class PaxosClusterController {
-  /** Informers that must sync before the first reconcile. */
-  readonly required: readonly Informer[];
   readonly loop: ReconcileLoop;
   readonly refusingSlices: RefusingSliceController;
   readonly #informers: Map<Kind, readonly Informer[]>;
@@ -96,7 +94,6 @@ export class PaxosClusterController {
     const applier = new ServerSideApplier(api);
     const informersOf = (kind: Kind): readonly Informer[] => this.#informersOf(options, kind, applier);
     this.#informers = new Map([PAXOS_CLUSTER, ...OWNED_KINDS].map((kind) => [kind, informersOf(kind)]));
-    this.required = this.informers;
     this.#optionalKinds = new OptionalKinds({
       api,
       informers: this.#informers,
@@ -161,7 +158,7 @@ export class PaxosClusterController {
   /** Resolves when the caches have synced. A standby process keeps them current, and changes nothing. */
   async watch(): Promise<void> {
     for (const informer of this.informers) informer.start();
-    await Promise.all(this.required.map(async (informer) => await informer.synced()));
+    await Promise.all(this.informers.map(async (informer) => await informer.synced()));
   }
 
   /** Resolves when the caches have synced and reconciles have started. */
