@@ -20,6 +20,8 @@ const SUPERSEDED_GRACE_MS = 2_000;
 export interface DialerOptions {
   readonly gateway: Gateway;
   readonly discovery: Discovery;
+  /** Where the gateway listens. A member may be recorded there if the gateway has taken over its port. */
+  readonly ownAddress: string;
   readonly request: LinkRequest;
   readonly tls: ClusterTls | undefined;
   readonly buffers: SocketBuffers;
@@ -96,6 +98,7 @@ export class Dialer {
     this.#hasFoundQuorum ||= healthy.length > 0;
     discovery.tick(nowMs, isComplete, new Set(healthy.map(({ socket }) => socket.address)));
     const { targets } = discovery;
+    targets.delete(this.#options.ownAddress);
     for (const address of targets.keys()) {
       if (!this.#dials.has(address))
         this.#dials.set(address, {

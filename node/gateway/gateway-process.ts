@@ -105,6 +105,7 @@ export class GatewayProcess implements AdminPages {
         dialer: new Dialer({
           gateway: this.#gateway,
           discovery,
+          ownAddress: hostAndPort(options.listen.host, options.listen.port),
           request,
           tls,
           buffers,
