@@ -1,4 +1,4 @@
-# Three replicas on one machine, on the same ports as `npm start`: see docs/start/containers.md.
+# Three replicas and a gateway on one machine, on the same ports as `npm start`: see docs/start/containers.md.
 name: paxoskv
 
 x-container: &container
@@ -18,7 +18,7 @@ x-container: &container
 # An empty replica bootstraps a cluster only if all of these replicas respond and are also empty.
 x-peers: &peers '--peers=replica-0,replica-1,replica-2'
 
-x-replica: &replica
+x-server: &server
   <<: *container
   healthcheck:
     # Uses bash, because starting Node.js for each check would use more CPU than an idle replica.
@@ -32,18 +32,28 @@ x-replica: &replica
     start_period: 5m
 
 services:
+  # Applications connect here. It has no depends_on, so that work on a replica never stops it.
+  gateway:
+    <<: *server
+    entrypoint: [paxoskv-gateway]
+    command: ['--endpoints=replica-0,replica-1,replica-2', '--listen-host=::']
+    # Without a quorum, it waits for up to 40 s for the replies to the requests that it has accepted.
+    stop_grace_period: 45s
+    # Prevents Docker from creating an anonymous volume.
+    tmpfs: [/data]
+    ports: ['127.0.0.1:6379:6379']
   replica-0:
-    <<: *replica
+    <<: *server
     command: [--host=replica-0, *peers]
     volumes: ['replica-0:/data']
-    ports: ['127.0.0.1:6379:6379', '127.0.0.1:8379:8379', '127.0.0.1:9379:9379']
+    ports: ['127.0.0.1:6378:6379', '127.0.0.1:8379:8379', '127.0.0.1:9379:9379']
   replica-1:
-    <<: *replica
+    <<: *server
     command: [--host=replica-1, *peers]
     volumes: ['replica-1:/data']
     ports: ['127.0.0.1:6380:6379', '127.0.0.1:8380:8379', '127.0.0.1:9380:9379']
   replica-2:
-    <<: *replica
+    <<: *server
     command: [--host=replica-2, *peers]
     volumes: ['replica-2:/data']
     ports: ['127.0.0.1:6381:6379', '127.0.0.1:8381:8379', '127.0.0.1:9381:9379']

@@ -10,6 +10,7 @@ import { promisify } from 'node:util';
 import { Client } from '../../node/client/client.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { NODE_IMAGE } from '../../operator/src/resource/release.ts';
+import { RespConnection } from '../testing/resp-connection.ts';
 
 const IMAGE = process.env['PAXOSKV_IMAGE'] ?? NODE_IMAGE;
 const BUILD_MS = 900_000;
@@ -56,6 +57,20 @@ test('the programs start from the paths that they had in earlier images', async 
     const run = `run --pull never --rm --network none --entrypoint node ${IMAGE}`;
     assert.match(await docker(`${run} /opt/paxoskv/node/${file} --version`), /\d+\.\d+\.\d+/);
   }
+});
+
+test('in the compose file, a connection to the gateway outlives each replica', async (t) => {
+  t.after(() => docker(`${COMPOSE} down --volumes`));
+  await docker(`${COMPOSE} up --wait`);
+  const client = await RespConnection.open(
+    Number((await docker(`${COMPOSE} port gateway 6379`)).split(':')[1]),
+  );
+  for (const [index, replica] of ['replica-0', 'replica-1', 'replica-2'].entries()) {
+    await docker(`${COMPOSE} kill ${replica}`);
+    assert.equal(await client.ask('INCR', 'counter'), `:${index + 1}\r\n`);
+    await docker(`${COMPOSE} up --wait`);
+  }
+  client.close();
 });
 
 test('the compose file keeps the data and three voters while each volume in turn is lost', async (t) => {

@@ -1,5 +1,7 @@
 # So that the test can run beside another cluster.
 services:
+  gateway:
+    ports: !override ['127.0.0.1::6379']
   replica-0:
     ports: !reset []
   replica-1:
