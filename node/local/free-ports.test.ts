@@ -24,6 +24,21 @@ test('requireFreePorts() names the port, its replica and the option that moves i
   await requireFreePorts(portBase, 1);
 });
 
+test('requireFreePorts() also checks the port of the gateway, and the port below it', async (t) => {
+  const { portBase } = await localSetup(t);
+  for (const [port, listener] of [
+    [portBase, 'the gateway'],
+    [portBase - 1, 'replica 0'],
+  ] as const) {
+    await using server = createServer().listen(port, '127.0.0.1');
+    await once(server, 'listening');
+    await assert.rejects(
+      requireFreePorts(portBase, 3, portBase),
+      new RegExp(`--port-base must leave port ${port} free for ${listener},`),
+    );
+  }
+});
+
 test('freePortBase() gives no port twice, although nobody listens on it yet', async () => {
   const replicas = 7;
   const bases = await Promise.all(Array.from({ length: 60 }, () => freePortBase(replicas)));

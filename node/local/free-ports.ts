@@ -4,46 +4,43 @@
  */
 import { InvalidInput } from '../lib/errors.ts';
 import { fromRandomStart, reserve, whyTaken } from '../lib/net/free-port.ts';
-import { addressesOf } from './options.ts';
+import { addressesOf, LOCAL_HOST, portsOf } from './options.ts';
 
 /** Throws `InvalidInput` that names the first port that is not free. */
-export async function requireFreePorts(portBase: number, replicas: number): Promise<void> {
+export async function requireFreePorts(
+  portBase: number,
+  replicas: number,
+  gatewayPort?: number,
+): Promise<void> {
+  if (gatewayPort !== undefined)
+    await requireFree(
+      gatewayPort,
+      'the gateway',
+      gatewayPort === portBase ? '--port-base' : '--gateway-port',
+      gatewayPort,
+    );
   for (let index = 0; index < replicas; index += 1) {
-    const { host, redisPort, clusterPort, peerPort, httpPort, adminPort } = addressesOf(portBase, index);
-    for (const port of [redisPort, clusterPort, peerPort, httpPort, adminPort]) {
-      const reason = await whyTaken(host, port);
-      if (reason === undefined) continue;
-      throw new InvalidInput(
-        '--port-base',
-        portBase,
-        `must leave port ${port} free for replica ${index}, which cannot listen on it (${reason})`,
-      );
-    }
+    for (const port of portsOf(addressesOf(portBase, index, gatewayPort)))
+      await requireFree(port, `replica ${index}`, '--port-base', portBase);
   }
 }
 
 /** The same for the Sentinel ports, which begin at `first`. */
-export async function requireFreeSentinelPorts(
-  first: number,
-  portBase: number,
-  replicas: number,
-): Promise<void> {
-  for (let index = 0; index < replicas; index += 1) {
-    const reason = await whyTaken(addressesOf(portBase, index).host, first + index);
-    if (reason === undefined) continue;
-    const rule = `must leave port ${first + index} free for replica ${index}, which cannot listen on it (${reason})`;
-    throw new InvalidInput('--sentinel-port', first, rule);
-  }
+export async function requireFreeSentinelPorts(first: number, replicas: number): Promise<void> {
+  for (let index = 0; index < replicas; index += 1)
+    await requireFree(first + index, `replica ${index}`, '--sentinel-port', first);
 }
 
-export async function requireFreeGatewayPort(port: number): Promise<void> {
-  const reason = await whyTaken('127.0.0.1', port);
-  if (reason !== undefined) throw new InvalidInput('--gateway-port', port, `must be a free port (${reason})`);
+async function requireFree(port: number, listener: string, option: string, value: number): Promise<void> {
+  const reason = await whyTaken(LOCAL_HOST, port);
+  if (reason === undefined) return;
+  const rule = `must leave port ${port} free for ${listener}, which cannot listen on it (${reason})`;
+  throw new InvalidInput(option, value, rule);
 }
 
 /**
- * These bases never share a port: a cluster uses up to ten ports in each of five blocks of a thousand. They
- * avoid the default ports and the kernel's ephemeral port range.
+ * These bases never share a port: a cluster uses up to nine ports in each of five blocks of a thousand, and
+ * the port below its base. They avoid the default ports and the kernel's ephemeral port range.
  */
 const PORT_BASES = [17_000, 22_000, 27_000].flatMap((first) =>
   Array.from({ length: 100 }, (_, index) => first + 10 * index),
@@ -58,7 +55,7 @@ export async function freePortBase(replicas: number): Promise<number> {
   for (const portBase of fromRandomStart(PORT_BASES)) {
     if (!(await reserve(portBase))) continue;
     try {
-      await requireFreePorts(portBase, replicas);
+      await requireFreePorts(portBase, replicas, portBase);
       return portBase;
     } catch (error) {
       if (!(error instanceof InvalidInput)) throw error;

@@ -28,7 +28,7 @@ export class LocalGroup {
       print,
       signal,
     }: { readonly client: AdminClient; readonly print: (line: string) => void; readonly signal: AbortSignal },
-    observe?: (status: ClusterStatus) => void,
+    observe?: (status: ClusterStatus) => Promise<void>,
   ) {
     this.#print = shard === 0 ? print : (line) => print(`[shard ${shard}] ${line}`);
     const place = {
@@ -57,7 +57,7 @@ export class LocalGroup {
             `The cluster now uses version ${version}, so earlier releases can no longer open its data.`,
           );
         this.#report(status);
-        observe?.(status);
+        await observe?.(status);
         crashes.observe(status);
       },
       AbortSignal.any([signal, this.#ended.signal]),

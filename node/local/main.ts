@@ -1,9 +1,10 @@
-/** `npm start`: a cluster of replicas on this machine, one process each, until Ctrl-C. */
+/** `npm start`: the replicas of a cluster and a gateway on this machine, one process each, until Ctrl-C. */
 import { optionsOrExit } from '../lib/cli/command-line.ts';
 import { reportFailure } from '../lib/cli/process-output.ts';
 import { InvalidInput } from '../lib/errors.ts';
 import { memoryLimitBytes } from '../lib/memory-limit.ts';
-import { requireFreeGatewayPort, requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
+import { requireFreePorts, requireFreeSentinelPorts } from './free-ports.ts';
+import { requireAcceptedCertificate } from './gateway-certificate.ts';
 import { parseLocalOptions, replicasOfAllShards } from './options.ts';
 import { runLocalCluster } from './local-cluster.ts';
 import { divideMemory } from './memory-shares.ts';
@@ -22,10 +23,9 @@ if (process.env['npm_lifecycle_event'] !== undefined) onParentGone(() => shutdow
 process.stdout.removeAllListeners('error').on('error', () => shutdown.abort());
 
 try {
-  await requireFreePorts(options.portBase, replicasOfAllShards(options));
-  if (options.sentinel !== undefined)
-    await requireFreeSentinelPorts(options.sentinel.port, options.portBase, options.replicas);
-  if (options.gatewayPort !== undefined) await requireFreeGatewayPort(options.gatewayPort);
+  await requireFreePorts(options.portBase, replicasOfAllShards(options), options.gatewayPort);
+  if (options.sentinel !== undefined) await requireFreeSentinelPorts(options.sentinel.port, options.replicas);
+  if (options.gatewayPort !== undefined) await requireAcceptedCertificate(options.access);
   await prepareDirectory(options, shutdown.signal);
   const memory = divideMemory(memoryLimitBytes(), options.replicas, replicasOfAllShards(options));
   const access = withOwnSecret(options.access, options.directory);

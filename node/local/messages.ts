@@ -4,7 +4,7 @@ import { type Ownership, rangeText } from '../lib/sharding/ownership.ts';
 import type { CredentialFiles } from '../src/process/options/credential-options.ts';
 import type { SentinelChoice } from '../src/process/options/sentinel-options.ts';
 import type { Addresses } from '../src/paxos/configuration.ts';
-import { addressesOf, type LocalOptions, shardAddresses, shardPortBase } from './options.ts';
+import { addressesOf, LOCAL_HOST, type LocalOptions, shardAddresses, shardPortBase } from './options.ts';
 import type { ReplicaProcessEvent } from './replica-process.ts';
 
 /** Undefined for an event that needs no line. `program` names a process that is not a replica. */
@@ -25,26 +25,18 @@ export function describeEvent(event: ReplicaProcessEvent, program?: string): str
 }
 
 /** The ports of all replicas, and how to connect. */
-export function describeCluster(
-  addresses: readonly Addresses[],
-  leader: number,
-  access: CredentialFiles,
-  sentinel?: SentinelChoice,
-  gatewayPort?: number,
-): string {
-  const host = addresses[0]?.host ?? '';
+export function describeCluster(leader: number, options: LocalOptions): string {
+  const addresses = shardAddresses(options, 0);
+  const columns = portColumns(options);
   const rows = addresses.map((each, index) => [
     `${index}`,
-    ...[each.redisPort, each.clusterPort, each.httpPort, each.adminPort, each.peerPort].map(String),
+    ...Object.values(columns).map((name) => `${each[name]}`),
     index === leader ? 'leader' : 'follower',
   ]);
-  const table = tableLines([['replica', 'redis', 'cluster', 'http', 'admin', 'peers', 'role'], ...rows], 9);
-  const port = addresses[leader]?.redisPort;
   return [
-    `The cluster is ready on ${host}:`,
-    ...table,
-    `Connect with redis-cli: redis-cli -p ${port}${redisCliOptions(access)}`,
-    ...closingLines(addresses, access, sentinel, gatewayPort),
+    `The cluster is ready on ${LOCAL_HOST}:`,
+    ...tableLines([['replica', ...Object.keys(columns), 'role'], ...rows], 9),
+    ...closingLines(`-p ${addresses[leader]?.redisPort}`, options),
   ].join('\n');
 }
 
@@ -54,44 +46,47 @@ export function describeShards(
   local: readonly number[],
   options: LocalOptions,
 ): string {
-  const { access, sentinel, gatewayPort, replicas } = options;
+  const { replicas } = options;
+  const columns = portColumns(options);
   const ports = (first: number): string => (replicas === 1 ? `${first}` : `${first}-${first + replicas - 1}`);
   const rows = shards
     .toSorted((one, other) => one.shard - other.shard)
     .map(({ shard, slots }) => {
-      const { redisPort, clusterPort, httpPort, adminPort, peerPort } = addressesOf(
-        shardPortBase(options, shard),
-        0,
-      );
-      const cells = [redisPort, clusterPort, httpPort, adminPort, peerPort].map(ports);
+      const first = addressesOf(shardPortBase(options, shard), 0);
+      const cells = Object.values(columns).map((name) => ports(first[name]));
       return [`${shard}`, rangeText(slots), ...(local.includes(shard) ? cells : ['(runs elsewhere)'])];
     });
-  const { host, clusterPort } = addressesOf(options.portBase, 0);
   return [
-    `The cluster is ready on ${host}, with ${shards.length === 1 ? 'one shard' : `${shards.length} shards`}:`,
-    ...tableLines([['shard', 'hash slots', 'redis', 'cluster', 'http', 'admin', 'peers'], ...rows], 13),
-    `Connect with redis-cli: redis-cli -c -p ${clusterPort}${redisCliOptions(access)}`,
-    ...closingLines(shardAddresses(options, 0), access, sentinel, gatewayPort),
+    `The cluster is ready on ${LOCAL_HOST}, with ${shards.length === 1 ? 'one shard' : `${shards.length} shards`}:`,
+    ...tableLines([['shard', 'hash slots', ...Object.keys(columns)], ...rows], 13),
+    ...closingLines(`-c -p ${addressesOf(options.portBase, 0).clusterPort}`, options),
   ].join('\n');
+}
+
+/** Ports on which Redis clients would bypass the gateway are not shown. */
+function portColumns({ gatewayPort }: LocalOptions): Record<string, Exclude<keyof Addresses, 'host'>> {
+  return {
+    ...(gatewayPort === undefined && { redis: 'redisPort', cluster: 'clusterPort' }),
+    http: 'httpPort',
+    admin: 'adminPort',
+    peers: 'peerPort',
+  };
 }
 
 function tableLines(rows: readonly (readonly string[])[], width: number): string[] {
   return ['', ...rows.map((row) => `  ${row.map((cell) => cell.padEnd(width)).join('')}`.trimEnd()), ''];
 }
 
-function closingLines(
-  addresses: readonly Addresses[],
-  access: CredentialFiles,
-  sentinel: SentinelChoice | undefined,
-  gatewayPort: number | undefined,
-): string[] {
-  const scheme = access.tls === undefined ? 'http' : 'https';
+/** `direct` has the options with which `redis-cli` connects if there is no gateway. */
+function closingLines(direct: string, options: LocalOptions): string[] {
+  const { access, sentinel, gatewayPort, portBase, replicas } = options;
+  const isSecure = access.tls !== undefined;
+  const url = `${isSecure ? 'rediss' : 'redis'}://${LOCAL_HOST}:${gatewayPort}`;
   return [
-    ...(gatewayPort === undefined
-      ? []
-      : [`Connect through the gateway: redis-cli -p ${gatewayPort}${redisCliOptions(access)}`]),
-    ...(sentinel === undefined ? [] : [describeSentinel(sentinel, addresses)]),
-    `Open the console: ${scheme}://${addresses[0]?.host}:${addresses[0]?.adminPort}/console/`,
+    ...(gatewayPort === undefined ? [] : [`Applications connect to the gateway: ${url}`]),
+    `Connect with redis-cli: redis-cli ${gatewayPort === undefined ? direct : `-p ${gatewayPort}`}${redisCliOptions(access)}`,
+    ...(sentinel === undefined ? [] : [describeSentinel(sentinel, replicas)]),
+    `Open the console: ${isSecure ? 'https' : 'http'}://${LOCAL_HOST}:${addressesOf(portBase, 0).adminPort}/console/`,
     'Press Ctrl-C to stop the cluster. The data is kept.',
   ];
 }
@@ -116,8 +111,8 @@ export function describeSwitchover(
   return `To make it the primary: ${suggestedCommand(['paxosctl', 'switchover', ...options])}`;
 }
 
-function describeSentinel({ port, masterName }: SentinelChoice, addresses: readonly Addresses[]): string {
-  const sentinels = addresses.map(({ host }, index) => `${host}:${port + index}`);
+function describeSentinel({ port, masterName }: SentinelChoice, replicas: number): string {
+  const sentinels = Array.from({ length: replicas }, (_, index) => `${LOCAL_HOST}:${port + index}`);
   return `Sentinel clients ask for ${masterName} at ${sentinels.join(', ')}`;
 }
 

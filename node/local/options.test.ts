@@ -5,7 +5,7 @@ import path from 'node:path';
 import { test } from 'node:test';
 import { credentialArguments } from '../src/process/options/credential-options.ts';
 import { InvalidInput } from '../lib/errors.ts';
-import { addressesOf, parseLocalOptions } from './options.ts';
+import { addressesOf, parseLocalOptions, shardAddresses } from './options.ts';
 
 function refuses(argv: string[], message: string): void {
   assert.throws(
@@ -24,6 +24,7 @@ test('parseLocalOptions() starts three replicas on the ports of the manual', () 
     replicas: 3,
     directory,
     portBase: 6379,
+    gatewayPort: 6379,
     verbose: false,
     crashEveryMs: undefined,
     restart: true,
@@ -40,6 +41,31 @@ test('parseLocalOptions() starts three replicas on the ports of the manual', () 
     httpPort: 8381,
     adminPort: 9381,
   });
+});
+
+test('only the first replica makes room for the gateway, and only if the gateway has its port', () => {
+  const directory = path.join(tmpdir(), 'paxoskv-there-is-no-such-directory');
+  const redisPorts = (...argv: string[]): (number | undefined)[] => {
+    const options = parseLocalOptions(['--dir', directory, '--shards=2', ...argv]);
+    assert.ok(typeof options === 'object');
+    const replicas = [0, 1].flatMap((shard) => shardAddresses(options, shard));
+    return [options.gatewayPort, ...replicas.map(({ redisPort }) => redisPort)];
+  };
+  assert.deepEqual(redisPorts(), [6379, 6378, 6380, 6381, 6382, 6383, 6384]);
+  assert.deepEqual(redisPorts('--port-base=6479'), [6479, 6478, 6480, 6481, 6482, 6483, 6484]);
+  assert.deepEqual(redisPorts('--gateway-port=6400'), [6400, 6379, 6380, 6381, 6382, 6383, 6384]);
+  assert.deepEqual(redisPorts('--no-gateway'), [undefined, 6379, 6380, 6381, 6382, 6383, 6384]);
+});
+
+test('the ports of the gateway, the replicas and the Sentinels must differ', () => {
+  refuses(['--gateway-port=6380'], '--gateway-port must differ from the ports of the replicas: it is 6380');
+  refuses(
+    ['--gateway-port=6400', '--no-gateway'],
+    '--gateway-port must not be given with --no-gateway: it is 6400',
+  );
+  const rule = 'must be the first of 3 valid ports that the cluster does not use for anything else';
+  refuses(['--sentinel-port=6376'], `--sentinel-port ${rule}: it is 6376`);
+  refuses(['--sentinel-port=6399', '--gateway-port=6400'], `--sentinel-port ${rule}: it is 6399`);
 });
 
 test('parseLocalOptions() refuses bad values by option, value and rule', () => {

@@ -25,7 +25,7 @@ export interface LocalOptions {
   readonly shards?: number;
   /** Holds one directory for each replica. */
   readonly directory: string;
-  /** The first replica's Redis port; every other port follows from it. */
+  /** The first Redis port; every other port follows from it. */
   readonly portBase: number;
   readonly verbose: boolean;
   /** Undefined: no replica is killed on purpose. */
@@ -41,7 +41,8 @@ export interface LocalOptions {
   readonly dataQuota: string | undefined;
   /** Its port is that of the first replica; the others use the ports after it. */
   readonly sentinel?: SentinelChoice | undefined;
-  readonly gatewayPort?: number;
+  /** Undefined if no gateway runs. */
+  readonly gatewayPort?: number | undefined;
   /** By default, each process may use all memory. */
   readonly memory?: MemoryShares;
   /** The admin endpoints of the primary from which an empty directory is seeded. */
@@ -49,6 +50,8 @@ export interface LocalOptions {
   /** The credentials for the other cluster of a pair, by the name of their option. */
   readonly peerAccess?: Readonly<Record<string, string | undefined>>;
 }
+
+export const LOCAL_HOST = '127.0.0.1';
 
 /** Seven replicas tolerate the loss of three; with more, every write waits for more disks. */
 const REPLICAS_MAX = 7;
@@ -76,10 +79,15 @@ const SPECS: readonly OptionSpec[] = [
   {
     name: 'port-base',
     value: 'PORT',
-    help: 'Redis port of the first replica; all other ports move with it',
+    help: 'first Redis port; all other ports move with it',
     fallback: '6379',
   },
-  { name: 'gateway-port', value: 'PORT', help: 'also start a gateway, whose connections survive failures' },
+  {
+    name: 'gateway-port',
+    value: 'PORT',
+    help: 'port of the gateway for applications (default: --port-base)',
+  },
+  { name: 'no-gateway', help: 'start no gateway; a retried write can then run twice' },
   { name: 'standby-of', value: 'HOST:PORT', help: 'start as a standby of the cluster with this admin port' },
   { name: 'verbose', help: 'log every message between the replicas' },
   { name: 'crash-every', value: 'TIME', help: 'kill a random replica at this interval, such as 10s' },
@@ -111,17 +119,16 @@ export function parseLocalOptions(
   const shards = parseShards(line, directory);
   const all = replicasOfAllShards({ ...shards, directory, replicas });
   const sentinel = parseSentinelChoice(line);
-  if (sentinel !== undefined) requireSentinelPorts(sentinel.port, portBase, replicas, all);
+  const gatewayPort = parseGatewayPort(line, portBase, all);
+  if (sentinel !== undefined) requireSentinelPorts(sentinel.port, replicas, portBase, all, gatewayPort);
   return Object.freeze({
     ...(sentinel === undefined ? {} : { sentinel }),
-    ...(line.has('gateway-port') && {
-      gatewayPort: parseGatewayPort(line, portBase, replicas, all, sentinel),
-    }),
     ...shards,
     ...parsePeer(line, portBase, replicas),
     replicas,
     directory,
     portBase,
+    gatewayPort,
     verbose: line.has('verbose'),
     crashEveryMs: line.durationMs('crash-every'),
     restart: !line.has('no-restart'),
@@ -177,31 +184,39 @@ function parsePeer(
   return { ...access, standbyOf };
 }
 
-function requireSentinelPorts(first: number, portBase: number, replicas: number, all: number): void {
-  const overlaps = Object.values(addressesOf(portBase, 0)).some(
-    (port) => typeof port === 'number' && first < port + all && port < first + replicas,
-  );
+function requireSentinelPorts(
+  first: number,
+  replicas: number,
+  portBase: number,
+  all: number,
+  gatewayPort: number | undefined,
+): void {
+  const taken = [gatewayPort, ...portsOfReplicas(portBase, all, gatewayPort)];
+  const overlaps = taken.some((port) => port !== undefined && port >= first && port < first + replicas);
   if (overlaps || first + replicas - 1 > 65_535) {
-    const rule = `must be the first of ${replicas} valid ports that the replicas do not use for anything else`;
+    const rule = `must be the first of ${replicas} valid ports that the cluster does not use for anything else`;
     throw new InvalidInput('--sentinel-port', first, rule);
   }
 }
 
-function parseGatewayPort(
-  line: CommandLine,
-  portBase: number,
-  replicas: number,
-  all: number,
-  sentinel: SentinelChoice | undefined,
-): number {
+function parseGatewayPort(line: CommandLine, portBase: number, all: number): number | undefined {
+  if (!line.has('gateway-port')) return line.has('no-gateway') ? undefined : portBase;
   const port = line.integer('gateway-port', 1, 65_535);
-  const isAmong = (first: unknown, count: number): boolean =>
-    typeof first === 'number' && port >= first && port < first + count;
-  const isTaken =
-    Object.values(addressesOf(portBase, 0)).some((first) => isAmong(first, all)) ||
-    isAmong(sentinel?.port, replicas);
-  if (isTaken) throw new InvalidInput('--gateway-port', port, 'must differ from the ports of the replicas');
+  if (line.has('no-gateway'))
+    throw new InvalidInput('--gateway-port', port, 'must not be given with --no-gateway');
+  if (portsOfReplicas(portBase, all, port).includes(port))
+    throw new InvalidInput('--gateway-port', port, 'must differ from the ports of the replicas');
   return port;
+}
+
+function portsOfReplicas(portBase: number, replicas: number, gatewayPort: number | undefined): number[] {
+  return Array.from({ length: replicas }, (_, index) =>
+    portsOf(addressesOf(portBase, index, gatewayPort)),
+  ).flat();
+}
+
+export function portsOf({ redisPort, clusterPort, peerPort, httpPort, adminPort }: Addresses): number[] {
+  return [redisPort, clusterPort, peerPort, httpPort, adminPort];
 }
 
 function parseReplicas(text: string | undefined, directory: string): number {
@@ -246,15 +261,18 @@ export function shardPortBase({ portBase, replicas }: LocalOptions, shard: numbe
 
 export function shardAddresses(options: LocalOptions, shard: number): Addresses[] {
   return Array.from({ length: options.replicas }, (_, index) =>
-    addressesOf(shardPortBase(options, shard), index),
+    addressesOf(shardPortBase(options, shard), index, options.gatewayPort),
   );
 }
 
-/** Where replica `index` of a local cluster listens. */
-export function addressesOf(portBase: number, index: number): Addresses {
+/**
+ * Where replica `index` of a local cluster listens. If the gateway has the first Redis port, the first
+ * replica takes the port below it, because those above belong to further replicas and shards.
+ */
+export function addressesOf(portBase: number, index: number, gatewayPort?: number): Addresses {
   return {
-    host: '127.0.0.1',
-    redisPort: portBase + index,
+    host: LOCAL_HOST,
+    redisPort: index === 0 && gatewayPort === portBase ? portBase - 1 : portBase + index,
     clusterPort: portBase - 1_000 + index,
     peerPort: portBase + 1_000 + index,
     httpPort: portBase + 2_000 + index,

@@ -10,13 +10,15 @@ import type { Addresses } from '../src/paxos/configuration.ts';
 import { namePeers, withoutVacated } from '../src/storage/address-files.ts';
 import { DIRECTORY_MODE } from '../src/storage/files/disk-files.ts';
 import type { MemoryShares } from './memory-shares.ts';
-import { addressesOf } from './options.ts';
+import { addressesOf, LOCAL_HOST } from './options.ts';
 import { ReplicaProcess, type ReplicaProcessEvent } from './replica-process.ts';
 
 export interface SupervisorOptions {
   readonly replicas: number;
   readonly directory: string;
   readonly portBase: number;
+  /** The port of a gateway that the caller runs in front of the replicas. */
+  readonly gatewayPort?: number | undefined;
   readonly verbose: boolean;
   readonly restart: boolean;
   readonly crashRoute: boolean;
@@ -51,7 +53,7 @@ export class Supervisor {
   constructor(options: SupervisorOptions, observe: (event: ReplicaProcessEvent) => void) {
     this.#options = options;
     this.addresses = Array.from({ length: options.replicas }, (_, index) =>
-      addressesOf(options.portBase, index),
+      addressesOf(options.portBase, index, options.gatewayPort),
     );
     this.processes = this.addresses.map(
       (_, index) =>
@@ -94,12 +96,13 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     const why = (error as NodeJS.ErrnoException).message;
     throw new InvalidInput('--dir', options.directory, `must be a writable directory (${why})`);
   }
-  const { sentinel } = options;
-  const own = addressesOf(options.portBase, index);
+  const own = addressesOf(options.portBase, index, options.gatewayPort);
   const values: Readonly<Record<string, string | number>> = {
     dir: directory,
     host: own.host,
     'redis-port': own.redisPort,
+    // The configuration would keep this replica's previous port if the gateway now answers there.
+    ...(options.gatewayPort === undefined ? {} : { 'announce-redis-port': own.redisPort }),
     'cluster-port': own.clusterPort,
     'peer-port': own.peerPort,
     'http-port': own.httpPort,
@@ -113,7 +116,7 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     options.program,
     ...Object.entries(values).map(([name, value]) => `--${name}=${value}`),
     ...credentialArguments(options.access),
-    ...(sentinel === undefined ? [] : sentinelArguments({ ...sentinel, port: sentinel.port + index })),
+    ...sentinelOptions(options, index),
     '--exit-with-parent',
     ...(options.join === true ? ['--join'] : []),
     ...(options.verbose ? ['--verbose'] : []),
@@ -124,6 +127,22 @@ function commandOf(options: SupervisorOptions, all: readonly Addresses[], index:
     ...(options.drainTime === undefined ? [] : [`--drain-time=${options.drainTime}`]),
     ...(options.consoleWrites === true ? ['--console-writes'] : []),
     ...(options.crashRoute ? ['--enable-crash-route'] : []),
+  ];
+}
+
+/** With a gateway, the Sentinels name it as the master. They then need the list of their peers. */
+function sentinelOptions({ sentinel, gatewayPort, replicas }: SupervisorOptions, index: number): string[] {
+  if (sentinel === undefined) return [];
+  const own = sentinelArguments({ ...sentinel, port: sentinel.port + index });
+  if (gatewayPort === undefined) return own;
+  const others = Array.from(
+    { length: replicas },
+    (_, each) => `${LOCAL_HOST}:${sentinel.port + each}`,
+  ).toSpliced(index, 1);
+  return [
+    ...own,
+    `--sentinel-master-address=${LOCAL_HOST}:${gatewayPort}`,
+    ...(others.length === 0 ? [] : [`--sentinel-addresses=${others.join(',')}`]),
   ];
 }
 

@@ -1,7 +1,6 @@
 /** The processes of `npm start` divide the memory of their machine. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
-import { freePort } from '../../node/lib/net/free-port.ts';
 import { freePortBase } from '../../node/local/free-ports.ts';
 import { copyOf } from '../testing/directory-copy.ts';
 import { poll } from '../testing/poll.ts';
@@ -50,18 +49,11 @@ async function reaches(port: number, field: string, mebibytes: number): Promise<
 // The quotas are those of the table in docs/operate/memory.md.
 
 test('shards divide the memory, and a configured quota raises the share', async (t) => {
-  const [portBase, gatewayPort] = [await freePortBase(2), await freePort()];
-  const started = await start(
-    t,
-    3 * 1024,
-    scratchDirectory(),
-    portBase,
-    '--shards=2',
-    `--gateway-port=${gatewayPort}`,
-  );
-  for (const port of [portBase, portBase + 1]) await reaches(port, 'data_quota_safe', 616);
-  assert.equal(await ask(gatewayPort, 'CONFIG', 'SET', 'maxmemory', String(900 * MIB)), '+OK\r\n');
-  await reaches(portBase, 'maxmemory', 900);
+  const portBase = await freePortBase(2);
+  const started = await start(t, 3 * 1024, scratchDirectory(), portBase, '--shards=2');
+  for (const port of [portBase - 1, portBase + 1]) await reaches(port, 'data_quota_safe', 616);
+  assert.equal(await ask(portBase, 'CONFIG', 'SET', 'maxmemory', String(900 * MIB)), '+OK\r\n');
+  await reaches(portBase - 1, 'maxmemory', 900);
   assert.equal(await started.interrupt(), 0);
 });
 
@@ -78,7 +70,7 @@ test('--data-quota raises the share, and a standby grows to the budget of its pr
   );
   assert.equal(await ask(primaryPort, 'SET', 'key', 'value'), '+OK\r\n');
   await poll('the standby has the key', async () =>
-    (await ask(standbyPort, 'INFO', 'keyspace')).includes('keys=1'),
+    (await ask(standbyPort - 1, 'INFO', 'keyspace')).includes('keys=1'),
   );
   assert.deepEqual([await standby.interrupt(), await primary.interrupt()], [0, 0]);
 });

@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { test } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { freePort } from '../../node/lib/net/free-port.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { PROGRAM, ROOT, Start } from './testing/start.ts';
@@ -24,7 +23,7 @@ test('npm start serves, announces deaths, starts again, ends on Ctrl-C and keeps
   const first = new Start(t, options);
   await first.line(/^The cluster is ready on 127\.0\.0\.1:$/);
   const [, port] = await first.line(/^Connect with redis-cli: redis-cli -p (\d+)$/);
-  await first.line(new RegExp(`^  [012] +${port} .* leader$`));
+  await first.line(/^ {2}[012] .* leader$/);
   const [, address = ''] = await first.line(/^Open the console: (http:\/\/127\.0\.0\.1:\d+\/console\/)$/);
   assert.match(await (await fetch(address)).text(), /^<!doctype html>/);
   const client = await RespConnection.open(Number(port));
@@ -40,7 +39,7 @@ test('npm start serves, announces deaths, starts again, ends on Ctrl-C and keeps
       : undefined,
   );
   assert.equal(await first.interrupt(), 0);
-  assert.equal(first.pids.length, 4);
+  assert.equal(first.pids.length, 5);
   assert.ok(!first.pids.some(isRunning));
 
   const second = new Start(t, options);
@@ -56,15 +55,15 @@ for (const [how, kill] of [
   ['SIGTERM to the whole process group', (npm: number) => process.kill(-npm, 'SIGTERM')],
   ['SIGKILL to npm', (npm: number) => process.kill(npm, 'SIGKILL')],
 ] as const) {
-  test(`npm start leaves no replica behind after ${how}`, async (t) => {
+  test(`npm start leaves no process behind after ${how}`, async (t) => {
     const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-start-'));
     t.after(() => rmSync(directory, { recursive: true, force: true }));
     const options = ['--dir', directory, '--port-base', `${await freePortBase(1)}`, '--replicas=1'];
     const started = new Start(t, options, NPM);
     await started.line(/^The cluster is ready/);
     kill(started.pid);
-    await eventually('its replica ends', () => !started.pids.some(isRunning) || undefined);
-    assert.equal(started.pids.length, 1);
+    await eventually('its replica and its gateway end', () => !started.pids.some(isRunning) || undefined);
+    assert.equal(started.pids.length, 2);
   });
 }
 
@@ -96,23 +95,4 @@ test('npm start refuses a bad option by its name, value and rule, with exit code
   assert.equal(status, 2);
   assert.equal(stdout, '');
   assert.match(stderr, /^--replicas must be odd, .*: it is 2\n/);
-});
-
-test('--gateway-port starts a gateway, whose connections outlive a replica', async (t) => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-start-'));
-  t.after(() => rmSync(directory, { recursive: true, force: true }));
-  const [portBase, port] = [await freePortBase(1), await freePort()];
-  const options = [`--dir=${directory}`, '--replicas=1', `--port-base=${portBase}`];
-  const refused = spawnSync(process.execPath, [PROGRAM, ...options, `--gateway-port=${portBase}`]);
-  assert.match(String(refused.stderr), /--gateway-port must differ from the ports of the replicas/);
-
-  const start = new Start(t, [...options, `--gateway-port=${port}`]);
-  await start.line(new RegExp(`^Connect through the gateway: redis-cli -p ${port}$`));
-  await start.line(/^\[gateway\] .* listens on /);
-  const client = await RespConnection.open(port);
-  assert.equal(await client.ask('INCR', 'counter'), ':1\r\n');
-  process.kill(start.pids[0] as number, 'SIGKILL');
-  assert.equal(await client.ask('INCR', 'counter'), ':2\r\n');
-  assert.equal(await start.interrupt(), 0);
-  await assert.rejects(RespConnection.open(port), /ECONNREFUSED/);
 });

@@ -12,6 +12,7 @@ import { test, type TestContext } from 'node:test';
 import { promisify } from 'node:util';
 import { Cluster, Redis } from 'ioredis';
 import { describeCluster } from '../../node/local/messages.ts';
+import { localSetup } from '../../node/local/testing/local-setup.ts';
 import type { CredentialFiles } from '../../node/src/process/options/credential-options.ts';
 import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
@@ -249,12 +250,12 @@ function sentenceOf(stderr: string): string {
   return `${message}\n`;
 }
 
-test('npm start says how to get in', () => {
-  const address = { host: HOST, redisPort: 1, clusterPort: 2, peerPort: 3, httpPort: 4, adminPort: 5 };
+test('npm start says how to get in', async (t) => {
   const tls = { certificate: 'c.pem', key: 'k.pem', authority: 'my ca.pem', clientAuthority: undefined };
-  const text = describeCluster([address], 0, { password: './pass', clusterSecret: undefined, tls });
+  const access = { password: './pass', clusterSecret: undefined, tls };
+  const text = describeCluster(0, await localSetup(t, { access, portBase: 6_379, gatewayPort: 6_379 }));
   assert.match(
     text,
-    /\nConnect with redis-cli: redis-cli -p 1 --tls --cacert 'my ca\.pem' -a "\$\(head -n 1 \.\/pass\)"\n/,
+    /\nConnect with redis-cli: redis-cli -p 6379 --tls --cacert 'my ca\.pem' -a "\$\(head -n 1 \.\/pass\)"\n/,
   );
 });

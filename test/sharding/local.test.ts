@@ -4,7 +4,6 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { freePortBase, requireFreePorts } from '../../node/local/free-ports.ts';
-import { freePort } from '../../node/lib/net/free-port.ts';
 import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { Start } from '../local/testing/start.ts';
 import { paxosctl, succeeded } from '../testing/paxosctl.ts';
@@ -40,7 +39,7 @@ test('an existing local cluster grows to four shards, although it crashes during
     for (const pid of [...started.pids, started.pid]) process.kill(pid, 'SIGKILL');
     await started.exitCode();
     await poll('the ports are free', () =>
-      requireFreePorts(portBase, 4).then(
+      requireFreePorts(portBase, 4, portBase).then(
         () => true,
         () => false,
       ),
@@ -87,17 +86,16 @@ test('a new local cluster has shards behind its gateway, with TLS', { skip: with
   const { certificate, key, authority } = new Authority(t, 'shards').replicaFiles();
   const secret = path.join(path.dirname(authority), 'secret');
   writeFileSync(secret, 'secret'.repeat(8));
-  const { launch } = await place(
+  const { portBase, launch } = await place(
     t,
     `--cluster-secret-file=${secret}`,
     `--tls-ca-file=${authority}`,
     `--tls-cert-file=${certificate}`,
     `--tls-key-file=${key}`,
   );
-  const port = await freePort();
-  const started = launch('--shards=2', `--gateway-port=${port}`);
+  const started = launch('--shards=2');
   await started.line(/^The cluster is ready .* with 2 shards/);
-  const client = await RespConnection.openSecurely(port, { ca: readFileSync(authority) });
+  const client = await RespConnection.openSecurely(portBase, { ca: readFileSync(authority) });
   t.after(() => client.close());
   assert.deepEqual(
     new Set(await client.pipeline(SPREAD_KEYS.map((each) => ['INCR', each]))),

@@ -4,7 +4,6 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { freePortBase } from '../../node/local/free-ports.ts';
-import { freePort } from '../../node/lib/net/free-port.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { Start } from '../local/testing/start.ts';
@@ -21,6 +20,7 @@ const STANDBY = /^This cluster is a standby of cluster [0-9a-f]{32}/;
 /** The directory and the ports of one local cluster. */
 class Place {
   readonly directory = scratchDirectory();
+  /** The port of its gateway. */
   readonly port: number;
   readonly admin: string;
   readonly #t: TestContext;
@@ -55,11 +55,12 @@ class Place {
   }
 
   async shows(count: number): Promise<void> {
+    const firstReplica = this.port - 1;
     await poll(
       `the standby has ${count}`,
-      async () => (await staleValue(this.port, 'count')) === String(count),
+      async () => (await staleValue(firstReplica, 'count')) === String(count),
     );
-    await assertRefusesWrites(this.port);
+    await assertRefusesWrites(firstReplica);
   }
 }
 
@@ -69,19 +70,14 @@ async function singleReplica(t: TestContext, ...options: readonly string[]): Pro
 
 test('two local clusters switch over and back, and both gateways keep their connections', async (t) => {
   const [east, west] = [new Place(t, await freePortBase(3)), new Place(t, await freePortBase(3))];
-  const [eastGateway, westGateway] = [await freePort(), await freePort()];
-  const first = await east.start(`--gateway-port=${eastGateway}`);
+  const first = await east.start();
   assert.equal(await replyOf(east.port, ['INCR', 'count']), 1);
-  const second = await west.start('--standby-of', east.admin, `--gateway-port=${westGateway}`);
+  const second = await west.start('--standby-of', east.admin);
   await second.line(/^Seeding: \d+%/);
   await second.line(STANDBY);
   await second.line(new RegExp(`paxosctl switchover --endpoints ${east.admin} --to ${west.admin}$`));
   assert.ok(existsSync(path.join(west.directory, 'replica-2')));
-  const clients = await Promise.all(
-    [eastGateway, westGateway].map((port) =>
-      poll('the gateway listens', () => RespConnection.open(port).catch(() => undefined)),
-    ),
-  );
+  const clients = await Promise.all([east, west].map(({ port }) => RespConnection.open(port)));
   let count = 1;
   const write = async (): Promise<void> => {
     for (const client of clients) {
@@ -187,11 +183,10 @@ function credentials(t: TestContext, name: string) {
 test('clusters with different CAs and secrets switch over and back', { skip: withoutOpenssl }, async (t) => {
   const [a, b] = [credentials(t, 'east'), credentials(t, 'west')];
   const [east, west] = [await singleReplica(t, ...a.own), await singleReplica(t, ...b.own)];
-  const gateway = await freePort();
-  await east.start(...b.primary, `--gateway-port=${gateway}`);
+  await east.start(...b.primary);
   await west.refuses(['--standby-of', east.admin, ...a.primary.slice(0, 1)], 4, /--primary-secret-file/);
   await west.start('--standby-of', east.admin, ...a.primary);
-  const client = await RespConnection.openSecurely(gateway, { ca: a.ca });
+  const client = await RespConnection.openSecurely(east.port, { ca: a.ca });
   t.after(() => client.close());
   assert.equal(await client.ask('INCR', 'count'), ':1\r\n');
   await east.switchOverTo(west, ...a.admin, ...b.to);
