@@ -28,7 +28,7 @@ export const INITIAL_CREDIT_BYTES = 4 * 1024;
 export const STATUS_INTERVAL_MS = 100;
 
 /** How often a gateway sends a ping on each link. */
-export const PING_INTERVAL_MS = 1000;
+export const PING_INTERVAL_MS = 300;
 
 /** A replica closes a link on which it has received nothing for this long. */
 export const GATEWAY_SILENCE_MS_MAX = 5000;

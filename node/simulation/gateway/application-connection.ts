@@ -90,9 +90,7 @@ export class ApplicationConnection implements TransportListener {
   /** Whether the cluster may have requeued a job that this connection has had. */
   get mayHaveRepeatedJobs(): boolean {
     const { options, cluster } = this.#world;
-    return (
-      options.returnsUnconfirmedPops === true && (this.#gateway.wasKilled || cluster.copies.wereAllCopies)
-    );
+    return options.dropsUnconfirmedPops !== true && (this.#gateway.wasKilled || cluster.copies.wereAllCopies);
   }
 
   /** A connection that no fault disturbs must have all its replies once it has stopped waiting. */
@@ -174,7 +172,7 @@ export class ApplicationConnection implements TransportListener {
     const { copies, hasMovedQueue = false } = this.#world.cluster;
     if (copies.wereAllCopies || hasMovedQueue) return true;
     if (reason !== 'killed' && reason !== 'memory') return false;
-    return this.#world.options.returnsUnconfirmedPops !== true || this.record.bytesInFlight > 0;
+    return this.#world.options.dropsUnconfirmedPops === true || this.record.bytesInFlight > 0;
   }
 
   /** Whether the gateway has had no replica from the moment of the request until the end of the input. */

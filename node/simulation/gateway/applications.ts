@@ -50,9 +50,9 @@ export class Applications {
     const connection = this.connect();
     const rules = ['on', `>${PASSWORD}`, '~*', '&*', '+@all', '-flushall'];
     connection.send(USERS.map((user) => fixed(['ACL', 'SETUSER', user, ...rules])));
-    if (this.#world.options.returnsUnconfirmedPops === true)
+    if (this.#world.options.dropsUnconfirmedPops === true)
       connection.send(
-        DATABASES.map((index) => fixed(['CONFIG', 'SET', `db${index}-unconfirmed-pops`, 'return'])),
+        DATABASES.map((index) => fixed(['CONFIG', 'SET', `db${index}-unconfirmed-pops`, 'drop'])),
       );
     if (this.#world.options.notifies === true)
       connection.send([fixed(['CONFIG', 'SET', 'notify-keyspace-events', 'Es'])]);

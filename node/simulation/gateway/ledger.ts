@@ -21,6 +21,7 @@ export class Ledger {
   readonly #jobs = new Map<string, Item>();
   /** Each job that was taken, and whether it may be taken once more. */
   readonly #taken = new Map<string, () => boolean>();
+  readonly #undecided = new Set<string>();
   /** The messages of each publisher, in order. */
   readonly #published = new Map<string, Map<string, Item>>();
   readonly #heard = new Map<Subscriber, string[]>();
@@ -36,6 +37,11 @@ export class Ledger {
     if (this.#taken.get(text)?.() === false)
       throw new Violation(`RunsExactlyOnce: job ${text} was delivered twice`);
     this.#taken.set(text, mayBeRepeated);
+  }
+
+  /** The jobs that await the expiry of a dead holder are not lost. Call this before the last jobs are read. */
+  noteDeliveries(deliveries: Iterable<{ readonly elements: readonly string[] }>): void {
+    for (const { elements } of deliveries) for (const text of elements) this.#undecided.add(text);
   }
 
   addMessage(publisher: string, text: string): Item {
@@ -69,7 +75,7 @@ export class Ledger {
         throw new Violation(`RunsExactlyOnce: job ${text} exists, but its request was refused or dropped`);
     }
     const lost = [...this.#jobs].filter(
-      ([text, { state }]) => state === 'acknowledged' && !this.#taken.has(text),
+      ([text, { state }]) => state === 'acknowledged' && !this.#taken.has(text) && !this.#undecided.has(text),
     );
     if (lost.length > this.popsInDoubt)
       throw new Violation(

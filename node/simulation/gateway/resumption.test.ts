@@ -213,6 +213,19 @@ test('a client that has ended its input behind a pop still gets its earlier repl
   assert.equal(connection.move().read(), ':1');
 });
 
+test('a pop takes no job while its gateway is silent, and keeps its turn', () => {
+  const lone = new LoneReplica();
+  const [silent, later, other] = [lone.connectWithSession(), lone.connectWithSession(), lone.connect()];
+  silent.send('BLPOP q 0');
+  lone.pass(1_200);
+  assert.equal(other.send('RPUSH q first'), ':1');
+  assert.equal(other.send('LPOP q'), '$5 first');
+  later.send('BLPOP q 0');
+  silent.read();
+  other.send('RPUSH q second');
+  assert.deepEqual([silent.read(), later.read()], ['*2 $1 q $6 second', '']);
+});
+
 test('a pop takes no job if its client has left during the move', () => {
   const lone = new LoneReplica();
   const [connection, other] = [lone.connectWithSession(), lone.connect()];

@@ -40,7 +40,7 @@ const EXPIRY_MS_MAX = 300_000;
 const NOTIFYING_SHARE = 0.25;
 const STRANGER_SHARE = 0.3;
 const CROWD_SHARE = 0.15;
-const RETURNING_SHARE = 0.2;
+const DROPPING_SHARE = 0.2;
 /** Every gateway dials a new endpoint many times in this period. */
 const MEETING_MS = 3_000;
 
@@ -53,7 +53,7 @@ export function runGatewaySeed(seed: number, readable?: (line: string) => void):
     ...drawGatewayRunOptions(random.fork('options')),
     zones,
     searchingConnections,
-    returnsUnconfirmedPops: random.fork('options').fork('pops').chance(RETURNING_SHARE),
+    dropsUnconfirmedPops: random.fork('options').fork('pops').chance(DROPPING_SHARE),
     notifies: random.fork('notifications').chance(NOTIFYING_SHARE),
   };
   const context = beginRun(readable);
@@ -142,7 +142,7 @@ function checkOutcome(world: GatewayWorld<Cluster>, fleet: GatewayFleet, applica
   within(time, 4 * RENEW_INTERVAL_MS, 100, () => leakOfRunning(world, fleet.running));
   const store = (): Store | undefined => cluster.leader?.replica?.applier.store;
   // The jobs of a dead gateway return when it expires.
-  if (world.options.returnsUnconfirmedPops === true)
+  if (world.options.dropsUnconfirmedPops !== true)
     within(time, EXPIRY_MS_MAX, 500, () =>
       store()?.state.deliveries.size === 0 ? undefined : 'PopsAreAccounted: a delivery has no verdict',
     );

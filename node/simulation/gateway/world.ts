@@ -32,8 +32,8 @@ export interface GatewayRunOptions {
   readonly popTimeoutsSeconds: readonly number[];
   /** The number of connections that use a search index instead of the other commands. The default is 0. */
   readonly searchingConnections?: number;
-  /** Whether `unconfirmed-pops` is `return` in all databases. */
-  readonly returnsUnconfirmedPops?: boolean;
+  /** Whether `unconfirmed-pops` is `drop` in all databases. */
+  readonly dropsUnconfirmedPops?: boolean;
   /** Whether half of the messages are keyspace notifications. Those of shards would have no common order. */
   readonly notifies?: boolean;
   /** Whether the subscriber also joins and leaves many other topics. */

@@ -70,7 +70,7 @@ export class Workload {
   #lock: { readonly branch: number; readonly sentAtMs: number; readonly handovers: number } | undefined;
   /** The jobs whose push was acknowledged, and those that were popped, each prefixed with its branch. */
   readonly #pushed: string[] = [];
-  readonly #popped = new Set<string>();
+  readonly #popped = new Map<string, Connection>();
   #unknownPops = 0;
 
   constructor(random: Random, world: World, scope: KeyScope) {
@@ -150,7 +150,7 @@ export class Workload {
       const [tokens, jobs] = outcome as [string[], string[]];
       const { branch } = connection;
       this.ledger.read(branch, tokens, before);
-      for (const job of jobs) this.#notePopped(`${branch}:${job}`);
+      for (const job of jobs) this.#notePopped(connection, job);
       const lost = this.#pushed.filter((job) => job.startsWith(`${branch}:`) && !this.#popped.has(job));
       if (lost.length > this.#unknownPops) throw new Violation(`NoJobIsLost: ${lost.join(', ')} vanished`);
       this.#isAudited = true;
@@ -359,13 +359,16 @@ export class Workload {
     connection.send('write', call('BLPOP', this.#key('jobs'), timeout), (outcome) => {
       this.#world.count(`blocking pop ${resultOf(outcome)}`);
       if (!isReply(outcome)) this.#unknownPops += Number(outcome.kind === 'unknown');
-      else if (Array.isArray(outcome)) this.#notePopped(`${connection.branch}:${outcome[1] as string}`);
+      else if (Array.isArray(outcome)) this.#notePopped(connection, outcome[1] as string);
     });
   }
 
-  #notePopped(job: string): void {
-    if (this.#popped.has(job)) throw new Violation(`ExactlyOnce: job ${job} was delivered twice`);
-    this.#popped.add(job);
+  /** A job returns if the process that has delivered it ends before it has said so. */
+  #notePopped(connection: Connection, text: string): void {
+    const job = `${connection.branch}:${text}`;
+    if (this.#popped.get(job)?.isOpen === true)
+      throw new Violation(`ExactlyOnce: job ${job} was delivered twice`);
+    this.#popped.set(job, connection);
   }
 }
 

@@ -110,6 +110,10 @@ export class GatewayClients implements ServingMachines, PortOwner {
     const { time } = this.#world;
     time.runUntil(Math.max(time.now, this.#endMs));
     eventually(this.#world, () => this.#applications.fault);
+    for (const { machines } of this.#shards.running)
+      this.#applications.ledger.noteDeliveries(
+        newestLeader(machines)?.replica?.applier.store.state.deliveries.all() ?? [],
+      );
     this.#complete(this.#applications.audit());
     eventually(this.#world, () => this.#applications.ledger.fault);
     this.#applications.ledger.check();

@@ -80,7 +80,7 @@ export class JobOperations {
       else if (popped !== null) {
         if (pop.leftWhile !== undefined)
           throw new Violation(`NoJobIsLost: ${connection.name} left while ${pop.leftWhile}, but took a job`);
-        this.#ledger.take(popped[1] as string);
+        this.#ledger.take(popped[1] as string, () => connection.server.process.ended);
       }
       done(results);
     });

@@ -41,6 +41,8 @@ export interface DataRules<Keyspace> {
   readonly sessionsBudgetShare: number;
   /** The share that all deliveries may take. With 0, blocking pops leave none. */
   readonly deliveriesBudgetShare: number;
+  /** Otherwise only blocking pops of lists leave deliveries, and those in doubt are dropped by default. */
+  readonly protectsAllPops: boolean;
   /** Whether cursors are limited by a share of the memory budget. Otherwise they count as data. */
   readonly hasCursorShare: boolean;
   /** See `GATEWAY_FAIR_SHARE`. */

@@ -76,6 +76,7 @@ export const CURRENT_RULES: StoreRules = {
   waitsBudgetShare: 1 / 2,
   sessionsBudgetShare: 1 / 4,
   deliveriesBudgetShare: 1 / 3,
+  protectsAllPops: true,
   hasCursorShare: true,
   gatewayFairShare: GATEWAY_FAIR_SHARE,
   keepsUndividedRefusals: false,

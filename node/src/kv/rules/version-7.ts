@@ -8,4 +8,5 @@ export const VERSION_7: Partial<StoreRules> = {
   guardsImports: false,
   hasCursorShare: false,
   checksNegations: false,
+  protectsAllPops: false,
 };

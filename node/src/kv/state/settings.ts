@@ -150,7 +150,7 @@ const DATABASE_SETTINGS: Readonly<Record<DatabaseSetting, Setting>> = {
   [POLICY_SETTING]: named(`dbN-${POLICY_SETTING}`, removable(UNSET, parsePolicy)),
   [UNCONFIRMED_POPS_SETTING]: named(
     `dbN-${UNCONFIRMED_POPS_SETTING}`,
-    removable('drop', oneOf('drop', 'return').parse),
+    removable('return', oneOf('drop', 'return').parse),
   ),
 };
 

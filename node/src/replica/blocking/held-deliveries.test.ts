@@ -23,8 +23,9 @@ function popUndecided(replica: Waiting): PopReceipt {
 const undecided = (replica: Waiting): number => replica.store.state.deliveries.size;
 
 describe('the verdict on a direct pop', () => {
-  it('rides with a pop after 20 ms, or goes alone after 250 ms', () => {
+  it('rides with a pop after 20 ms, or goes alone after 250 ms, if its database drops pops in doubt', () => {
     const replica = withJobs();
+    replica.store.state.definitions.set('setting', 'db0-unconfirmed-pops', 'drop');
     popUndecided(replica).settle(true);
     replica.apply();
     assert.equal(undecided(replica), 1);
@@ -43,7 +44,6 @@ describe('the verdict on a direct pop', () => {
 
   it('is logged at once if a crash would repeat the job', () => {
     const replica = withJobs();
-    replica.store.state.definitions.set('setting', 'db0-unconfirmed-pops', 'return');
     popUndecided(replica).settle(true);
     replica.apply();
     assert.equal(undecided(replica), 0);
@@ -85,5 +85,5 @@ it('an earlier process of the replica expires again if its pop follows its expir
     replica.apply();
     assert.equal(undecided(replica), 0);
   }
-  assert.equal(replica.store.tallies.poppedElements.dropped, 2);
+  assert.equal(replica.store.tallies.poppedElements.requeued, 2);
 });

@@ -6,7 +6,7 @@ import { RecentPause } from '../../../lib/net/recent-pause.ts';
 import { ErrorReply } from '../../../lib/redis/reply.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { Delivery, DeliveryListener, Fate } from '../../kv/state/deliveries.ts';
-import { returningDatabasesOf } from '../../kv/state/unconfirmed-pops.ts';
+import { returnsUnconfirmedPops } from '../../kv/state/unconfirmed-pops.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { rangesOf } from '../../kv/wrappers/number-ranges.ts';
@@ -165,7 +165,7 @@ export class HeldDeliveries implements DeliveryListener {
     this.#setVerdict(number, verdict);
     this.#unsent.push(number);
     // With `return`, a crash would repeat every job whose verdict is still here.
-    if (verdict === 'written' && !returningDatabasesOf(this.#store.state.definitions).has(database)) return;
+    if (verdict === 'written' && !returnsUnconfirmedPops(this.#store.state, database)) return;
     this.#unsentSinceMs = Number.NEGATIVE_INFINITY;
     this.#options.wake();
   }

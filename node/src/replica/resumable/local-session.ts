@@ -9,7 +9,7 @@ import { SESSION_GONE, SESSION_MOVED } from '../../kv/commands/internal/gateways
 import { FENCED, NoRoom, OUT_OF_TURN, UNKEPT_READ } from '../../kv/execution/session-request.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { type KeptReply, keptReplies, NO_HANDLE, type ResumableSession } from '../../kv/state/gateways.ts';
-import { returningDatabasesOf } from '../../kv/state/unconfirmed-pops.ts';
+import { returnsUnconfirmedPops } from '../../kv/state/unconfirmed-pops.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
@@ -69,6 +69,8 @@ export class LocalSession implements AttachedSession, RequestOwner {
   /** The last request whose outcome was not kept. Nothing is sent until the gateway has confirmed it. */
   #lastUnkept = 0;
   #failure: Failure | undefined;
+  /** Set while a blocked request is out of the log, because its gateway is silent. */
+  #isSuspended = false;
 
   constructor(host: SessionHost, session: ResumableSession, answered: number) {
     const kept = keptReplies(session);
@@ -92,9 +94,8 @@ export class LocalSession implements AttachedSession, RequestOwner {
   }
 
   get needsPromptConfirmation(): boolean {
-    const { definitions, deliveries } = this.#host.store.state;
-    const returning = returningDatabasesOf(definitions);
-    return returning.size > 0 && deliveries.some(this.#holder, ({ database }) => returning.has(database));
+    const { state } = this.#host.store;
+    return state.deliveries.some(this.#holder, ({ database }) => returnsUnconfirmedPops(state, database));
   }
 
   // --- Called by the server ---------------------------------------------------------------------
@@ -126,6 +127,17 @@ export class LocalSession implements AttachedSession, RequestOwner {
     if (this.#firstUnsent !== undefined) this.#host.schedule(this);
   }
 
+  noteSilence(isSilent: boolean): void {
+    const request = this.#first;
+    if (isSilent && request?.leaveWait() === true) {
+      this.#isSuspended = true;
+      this.#endAttempt(request, false);
+    } else if (!isSilent && this.#isSuspended) {
+      this.#isSuspended = false;
+      this.#host.schedule(this);
+    }
+  }
+
   end(done?: (failure: Failure | undefined) => void): void {
     this.detach();
     // The end of the session would keep a later confirmation from reaching its deliveries.
@@ -147,6 +159,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
 
   /** Sends what may be sent. Returns false if the next request waits for memory, which must be polled. */
   advance(): boolean {
+    if (this.#isSuspended) return true;
     for (let request = this.#firstUnsent; request !== undefined; request = this.#firstUnsent) {
       if (request.position <= this.executed || this.#replay.length > 0) {
         if (request.lacksRoom()) return false;

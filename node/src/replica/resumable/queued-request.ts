@@ -80,6 +80,15 @@ export class QueuedRequest implements WriteSink {
     );
   }
 
+  /** Ends an attempt that is blocked in the log, unless an element may be on its way. Returns whether it has. */
+  leaveWait(): boolean {
+    const wait = this.#wait;
+    if (wait?.isTaking?.() !== false) return false;
+    this.#wait = undefined;
+    wait.leave();
+    return true;
+  }
+
   #withdraw(): void {
     if (this.#sink === undefined) return;
     this.#end();

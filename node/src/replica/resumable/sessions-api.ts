@@ -68,6 +68,11 @@ export interface AttachedSession {
   /** Reports that the gateway has the replies up to `position`. */
   confirm(position: number): void;
   /**
+   * Called regularly while the gateway is silent, and once when it is heard again. A blocked pop takes nothing
+   * meanwhile, and then continues with its ticket.
+   */
+  noteSilence(isSilent: boolean): void;
+  /**
    * Ends the session, unless it has moved. With `done`, the connection is killed wherever it is, and cannot
    * open another session. `done` gets a failure if that is not certain.
    */

@@ -38,6 +38,10 @@ export class GatewayConnection extends Connection<GatewayHooks> {
     this.hooks.resumption.start();
   }
 
+  noteSilence(isSilent: boolean): void {
+    this.hooks.resumption.holder.session?.noteSilence(isSilent);
+  }
+
   /** Whether both are attempts to serve the same connection of one gateway. */
   servesSameClientAs(other: Connection): boolean {
     if (!(other instanceof GatewayConnection)) return false;

@@ -164,7 +164,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     transport.closeAfterOutput(true);
   }
 
-  acceptStream(stream: LinkStream, sessions: SessionsApi): Connection | undefined {
+  acceptStream(stream: LinkStream, sessions: SessionsApi): GatewayConnection | undefined {
     if (!this.#admits()) return undefined;
     const { remoteAddress, localAddress, gateway } = stream.opening;
     const client = this.#newClient(remoteAddress, localAddress);

@@ -89,12 +89,15 @@ describe('the pops of a process', () => {
   });
 
   it('follow the setting of their database when the process has died', () => {
-    for (const [setting, fate, length] of [
-      ['db1-unconfirmed-pops', 'a dropped', 4],
-      ['db0-unconfirmed-pops', 'a requeued', 5],
+    for (const [version, name, value, fate, length] of [
+      [8, 'db1-unconfirmed-pops', 'drop', 'a requeued', 5],
+      [8, 'db0-unconfirmed-pops', 'drop', 'a dropped', 4],
+      [7, 'db1-unconfirmed-pops', 'return', 'a dropped', 4],
+      [7, 'db0-unconfirmed-pops', 'return', 'a requeued', 5],
     ] as const) {
       const queue = filled();
-      queue.store.state.definitions.set('setting', setting, 'return');
+      queue.store.state.agreedVersion = version;
+      queue.store.state.definitions.set('setting', name, value);
       queue.pop(1);
       queue.log(INTERNAL.expireDeliveries, 'p', 0);
       assert.deepEqual([queue.fates, queue.call('LLEN jobs')], [[fate], length]);
@@ -145,9 +148,9 @@ describe('the pops of a connection behind a gateway', () => {
   it('outlast the end of the session, until the gateway decides', () => {
     const endings = [
       [[INTERNAL.closeConnections, 'g', 1, 0, 0], 'a returned'],
-      [[INTERNAL.closeConnections, 'g', 1, 0, 1], 'a dropped'],
+      [[INTERNAL.closeConnections, 'g', 1, 0, 1], 'a requeued'],
       [[INTERNAL.renewGateway, 'g', 1], 'a written'],
-      [[INTERNAL.dropGateway, 'g', 0], 'a dropped'],
+      [[INTERNAL.dropGateway, 'g', 0], 'a requeued'],
     ] as const;
     for (const isKilled of [0, 1]) {
       for (const [[code, ...args], fate] of endings) {

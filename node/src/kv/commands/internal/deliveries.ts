@@ -9,7 +9,7 @@ import { COPIED_BYTES, DELIVERIES_PER_WORK, PUSHES_PER_WORK } from '../../limits
 import { detachedText } from '../../replies/detached-reply.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import type { Delivery, PoppedElements } from '../../state/deliveries.ts';
-import { returningDatabasesOf } from '../../state/unconfirmed-pops.ts';
+import { returnsUnconfirmedPops } from '../../state/unconfirmed-pops.ts';
 import type { Wait } from '../../state/waits.ts';
 import { inDatabase } from '../../wrappers/in-database.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
@@ -90,14 +90,14 @@ export function resolveDeliveries(
   doubtful: readonly Delivery[] = [],
   reason?: string,
 ): void {
-  const { deliveries, definitions } = store.state;
+  const { deliveries } = store.state;
   const isAbandoned = new Set(abandoned);
   for (const delivery of [...abandoned, ...doubtful].toSorted(
     (one, other) => other.sequence - one.sequence,
   )) {
     store.work.charge(1);
     if (isAbandoned.has(delivery)) putBack(store, delivery, 'returned');
-    else if (returningDatabasesOf(definitions).has(delivery.database))
+    else if (returnsUnconfirmedPops(store.state, delivery.database))
       putBack(store, delivery, 'requeued', reason);
     else deliveries.settle(delivery, 'dropped', reason);
   }

@@ -23,7 +23,7 @@ import type { SessionsApi } from '../../../replica/resumable/sessions-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
 import { HALF_CLOSED_MS, TOO_MANY_CLIENTS } from '../../resp/limits.ts';
 import { DrainingConnections } from './draining-connections.ts';
-import { RECLAIM_INTERVAL_MS } from './limits.ts';
+import { RECLAIM_INTERVAL_MS, WAITS_SILENCE_MS_MAX } from './limits.ts';
 import type { LinkHost, StreamConnection } from './link-host.ts';
 import type { LinkMemory } from './link-memory.ts';
 import { LinkOutput } from './link-output.ts';
@@ -146,10 +146,19 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     if (this.#answers !== undefined) this.#owner.sessions.confirm(this.#gateway, this.#answers);
     this.#renewal = this.#answers = undefined;
     this.#ageMs += STATUS_INTERVAL_MS;
+    if (this.#isSilent()) this.#noteSilence(true);
     if (this.#ageMs - this.#heardAtMs > GATEWAY_SILENCE_MS_MAX)
       this.disconnect(`it has sent nothing for ${GATEWAY_SILENCE_MS_MAX} ms`);
     else if (this.#ageMs % RECLAIM_INTERVAL_MS === 0)
       for (const stream of this.#streams.values()) stream.reviewInputCredit();
+  }
+
+  #isSilent(): boolean {
+    return this.#ageMs - this.#heardAtMs > WAITS_SILENCE_MS_MAX;
+  }
+
+  #noteSilence(isSilent: boolean): void {
+    for (const connection of this.#connections.values()) connection.noteSilence(isSilent);
   }
 
   /** Closes the link at once, and logs why. Its connections can resume. */
@@ -175,6 +184,7 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
   // --- Events of the transport ------------------------------------------------------------------
 
   received(chunk: Buffer): void {
+    if (this.#isSilent()) this.#noteSilence(false);
     this.#heardAtMs = this.#ageMs;
     const problem = this.#reader.feed(chunk);
     if (problem === undefined) this.#account();

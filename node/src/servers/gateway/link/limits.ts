@@ -31,3 +31,9 @@ export const SLOWED_REPORT_MS = 15_000;
 
 /** The status names at most this many slowed gateways, so that it stays short. */
 export const SLOWED_GATEWAYS_MAX = 32;
+
+/**
+ * The blocked clients of a gateway that is silent for longer take no elements, which could return only when the
+ * gateway expires.
+ */
+export const WAITS_SILENCE_MS_MAX = 1_000;

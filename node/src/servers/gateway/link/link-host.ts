@@ -13,6 +13,8 @@ export interface StreamConnection {
   readonly awaitsJob: boolean;
   /** See `GracefulClose`. */
   closeGracefully(elapsedMs: number, mayGetJob: boolean): void;
+  /** See `AttachedSession.noteSilence`. */
+  noteSilence(isSilent: boolean): void;
 }
 
 export interface LinkHost extends Pick<ServerContext, 'sharding'> {

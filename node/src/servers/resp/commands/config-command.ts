@@ -4,7 +4,8 @@
  * it.
  */
 import { CONFIGURE } from '../../../kv/commands/internal/settings.ts';
-import { parseDatabaseSettingName } from '../../../kv/state/database-settings.ts';
+import { parseDatabaseSettingName, UNCONFIRMED_POPS_SETTING } from '../../../kv/state/database-settings.ts';
+import { returnsUnconfirmedPops } from '../../../kv/state/unconfirmed-pops.ts';
 import { evictionPolicyOf, POLICY_SETTING, QUOTA_SETTING } from '../../../kv/state/eviction-settings.ts';
 import { managedSettingsOf } from '../../../kv/state/managed-settings.ts';
 import {
@@ -129,6 +130,14 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
   ]);
 }
 
+/** The default for unconfirmed pops depends on the cluster version. */
+function databaseSettingOf({ server }: Caller, name: string): string {
+  const { definitions, appliedRules: rules } = server.replica;
+  const own = parseDatabaseSettingName(name);
+  if (own?.setting !== UNCONFIRMED_POPS_SETTING) return settingOf(definitions, name);
+  return returnsUnconfirmedPops({ definitions, rules }, own.database) ? 'return' : 'drop';
+}
+
 function get(caller: Caller, args: readonly string[]): ClientReply {
   const globs: Glob[] = [];
   for (const pattern of args.slice(1)) {
@@ -137,14 +146,13 @@ function get(caller: Caller, args: readonly string[]): ClientReply {
     }
     globs.push(new Glob(pattern.toLowerCase()));
   }
-  const { definitions } = caller.server.replica;
   // Per-database settings that are named explicitly are always returned. A wildcard matches only those that
   // have been set, since there may be thousands of others.
   const named = args
     .slice(1)
     .map(settingName)
     .filter((name) => parseDatabaseSettingName(name) !== undefined)
-    .map((name) => [name, settingOf(definitions, name)] as const);
+    .map((name) => [name, databaseSettingOf(caller, name)] as const);
   const all = new Map([...parameters(caller), ...named]);
   return new MapReply([...all].filter(([name]) => globs.some((glob) => glob.matches(name))));
 }
