@@ -59,6 +59,7 @@ class AcceptedSocket implements ApplicationSocket {
   readonly remoteAddress: string;
   readonly localAddress: string;
   readonly transport: SocketTransport;
+  readonly #socket: Socket;
   readonly #noteSent: (bytes: number) => void;
   readonly #closing: ClosingSockets;
 
@@ -66,6 +67,7 @@ class AcceptedSocket implements ApplicationSocket {
     this.remoteAddress = addressText(socket.remoteAddress, socket.remotePort);
     this.localAddress = addressText(socket.localAddress, socket.localPort);
     this.transport = new SocketTransport(socket);
+    this.#socket = socket;
     this.#noteSent = noteSent;
     this.#closing = closing;
   }
@@ -82,6 +84,10 @@ class AcceptedSocket implements ApplicationSocket {
 
   resume(): void {
     this.transport.resumeInput();
+  }
+
+  probe(): void {
+    this.#socket.write('');
   }
 
   end(): void {

@@ -49,6 +49,11 @@ export function logEvent(logger: Logger, event: GatewayEvent): void {
         'of pipelined requests for different hash slots, or give the keys a common hash tag';
       return logger.log('warn', 'pipelines-slowed', message, { client });
     }
+    case 'retry': {
+      const { client } = event;
+      const message = `refused a write of ${client}, because it may be the retry of one that has been executed`;
+      return logger.log('debug', 'retry-refused', message, { client });
+    }
     case 'divided':
       return;
     case 'promotion':

@@ -12,11 +12,13 @@ export class Counters {
   sentBytes = 0;
   dividedCommands = 0;
   slowedPipelines = 0;
+  refusedRetries = 0;
   readonly moved: Record<string, number> = Object.fromEntries(MOVE_REASONS.map((reason) => [reason, 0]));
   readonly closed: Record<string, number> = Object.fromEntries(CLOSE_REASONS.map((reason) => [reason, 0]));
 
   observe(event: GatewayEvent): void {
     if (event.kind === 'divided') this.dividedCommands += 1;
+    if (event.kind === 'retry') this.refusedRetries += 1;
     if (event.kind === 'slowed') this.slowedPipelines += 1;
     if (event.kind !== 'moved' && event.kind !== 'closed') return;
     const counts = this[event.kind];
@@ -128,6 +130,11 @@ export const GATEWAY_METRICS: readonly GatewayMetric[] = [
     `Closed connections, by reason: ${CLOSE_REASONS.join(', ')}.`,
     ({ counters }) => counters.closed,
     'reason',
+  ),
+  metric(
+    'refused_retries_total',
+    'Writes that were refused with UNKNOWNOUTCOME, because a client had abandoned the same write.',
+    ({ counters }) => counters.refusedRetries,
   ),
   metric(
     'divided_commands_total',

@@ -16,6 +16,12 @@ export class PauseGuard {
     setImmediate(() => setImmediate(() => this.#release()));
   }
 
+  /** Whether input that is read now may have arrived during a pause. */
+  get followsPause(): boolean {
+    const nowMs = performance.now();
+    return this.#pause.isPaused(nowMs) || this.#pause.hasJustEnded(nowMs);
+  }
+
   /** Passes the chunk to `receive`, now or later. The caller may reuse its memory. */
   pass(chunk: Buffer, receive: (chunk: Buffer) => void): void {
     if (this.#held === undefined && !this.#pause.isPaused(performance.now())) return receive(chunk);

@@ -25,8 +25,8 @@ export const REPORTED_EVENTS = words(`
   read-failed read-round-done received reconcile-failed reconciled refused-access refused-directory
   refused-for-limit refused-link replica-left replica-nearest replica-preferred replica-unusable
   replica-usable replication-resumed replication-stopped replicator-credentials replicator-failed
-  replicator-recovered request-done request-refused retention-ended retired round-done runtime-warning
-  safe-quota-not-enforced script-budget-too-large script-too-large sent sentinel-event shard-displaced
+  replicator-recovered request-done request-refused retention-ended retired retry-refused round-done
+  runtime-warning safe-quota-not-enforced script-budget-too-large script-too-large sent sentinel-event shard-displaced
   shard-messages-lost shard-reached shard-slots shard-split shard-unreachable sharding-refusals
   shutting-down snapshot-dropped snapshot-given-up snapshot-installed snapshot-taken split-waiting
   standby-awaited standby-promoted standby-silent standby-stopped started step-logged step-refused stopping

@@ -43,6 +43,11 @@ export const DIVIDED_COMMANDS: ReadonlyMap<string, Division> = new Map([
 ${commands.flatMap(divisionRows).toSorted().join('\n')}
 ]);
 
+/** The data commands that may write or publish. */
+export const WRITES: ReadonlySet<string> = new Set([
+${commands.filter(mayWrite).map(nameRow).toSorted().join('\n')}
+]);
+
 /** The data commands that may block. */
 export const BLOCKING_COMMANDS: ReadonlySet<string> = new Set([
 ${commands.filter(mayBlock).map(nameRow).toSorted().join('\n')}
@@ -66,6 +71,10 @@ function mergeRows({ name, routing: { merge } }: CommandPage): string[] {
 
 function divisionRows({ name, routing: { division } }: CommandPage): string[] {
   return division === undefined ? [] : [`  ['${name}', '${division}'],`];
+}
+
+function mayWrite({ entry }: CommandPage): boolean {
+  return entry.data?.access === 'write' || (entry.isPubSub && entry.data !== undefined);
 }
 
 function mayBlock(command: CommandPage): boolean {

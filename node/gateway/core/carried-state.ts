@@ -25,6 +25,12 @@ export class CarriedState {
     return typeof this.fields.user === 'string';
   }
 
+  /** Names the user and the database. It is undefined if the client gets no replies. */
+  get caller(): string | undefined {
+    const { user, database = 0, replyMode = 'on' } = this.fields;
+    return replyMode === 'off' ? undefined : `${database} ${user ?? 'default'}`;
+  }
+
   /** A client that has a name expects to be found in `CLIENT LIST`, as the workers of BullMQ do. */
   get isNamed(): boolean {
     return (this.fields.name ?? '') !== '';

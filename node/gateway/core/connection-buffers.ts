@@ -23,6 +23,8 @@ export interface BufferUser {
   /** Whether the input waits because no replica with a quorum can take it. */
   readonly isHeld: boolean;
   readonly stateBytes: number;
+  /** The input that waits before it is added. It is part of `stateBytes`. */
+  readonly withheldBytes: number;
   /** While the connection has lanes, they have its streams. */
   readonly lanes: { grantCredit(): void } | undefined;
 }
@@ -150,6 +152,7 @@ export class ConnectionBuffers implements Holder {
   #mayRead(): boolean {
     const { input } = this;
     const budget = this.#budget;
+    if (this.#user.withheldBytes >= (budget.isScarce ? ALLOWANCE_BYTES : HELD_BYTES_MAX)) return false;
     if (!budget.isScarce)
       return (
         input.backlogBytes < UNSENT_BYTES_MAX || (input.backlogBytes < HELD_BYTES_MAX && this.#user.isHeld)

@@ -8,8 +8,10 @@ import type { BufferBudget } from './buffer-budget.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { EndedInput, type Forbidden, NOT_EXECUTED } from './ended-input.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
-import { DRAIN_QUIET_MS, ELECTION_MS_MAX, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
+import { DRAIN_QUIET_MS, ELECTION_MS_MAX, ORPHANS_MAX, RETRY_WAIT_MS, SETTLE_MS } from './limits.ts';
 import { exhaustionText, ReconnectBackoff } from './reconnect-backoff.ts';
+import type { AbandonedWrites } from './retries/abandoned-writes.ts';
+import { type GuardedConnection, RetryGuard } from './retries/retry-guard.ts';
 import { ResumableStream } from './resumable-stream.ts';
 import type { LaneGroup } from './sharding/lanes/lane-group.ts';
 import type { RoutedConnection } from './sharding/routed-connection.ts';
@@ -26,6 +28,7 @@ export interface ConnectionContext {
   readonly shards: Shards;
   readonly budget: BufferBudget;
   readonly slowPipelines: SlowPipelines;
+  readonly abandoned: AbandonedWrites;
   /** The connections in the order of their numbers. Each removes itself when it is over. */
   readonly connections: Set<Connection>;
   /** The connections whose sockets have closed, but whose last requests have yet to run. */
@@ -49,12 +52,13 @@ const START: Checkpoint = {
   isResumable: true,
 };
 
-export class Connection implements RoutedConnection, BufferUser {
+export class Connection implements RoutedConnection, BufferUser, GuardedConnection {
   readonly number: number;
   upstream: ResumableStream;
   readonly #socket: ApplicationSocket;
   readonly #context: ConnectionContext;
   readonly #buffers: ConnectionBuffers;
+  readonly #retries: RetryGuard;
   /** An ending connection only delivers its remaining output. */
   #phase: 'open' | 'ending' | 'closed' = 'open';
   #checkpoint = START;
@@ -76,6 +80,7 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#context = context;
     this.#opener = new StreamOpener(number, socket);
     this.upstream = new ResumableStream(context.shards.first, this.#opener, context.budget);
+    this.#retries = new RetryGuard(this, context, socket.remoteAddress);
     this.#buffers = new ConnectionBuffers(this, socket, context.budget);
   }
 
@@ -126,6 +131,22 @@ export class Connection implements RoutedConnection, BufferUser {
     return this.#buffers.input.end > this.#checkpoint.answered;
   }
 
+  get isIdle(): boolean {
+    return this.#buffers.input.end === this.#checkpoint.replayFrom;
+  }
+
+  get answeredOffset(): number {
+    return this.#checkpoint.answered - this.#buffers.input.skippedBytes;
+  }
+
+  get caller(): string | undefined {
+    return this.upstream.state.caller;
+  }
+
+  get withheldBytes(): number {
+    return this.#retries.withheldBytes;
+  }
+
   /** True if the application expects replies or pushes, but no replica serves the connection. */
   get isWaiting(): boolean {
     const { isPinned, isResumable } = this.#checkpoint;
@@ -144,7 +165,7 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   get stateBytes(): number {
-    return this.upstream.state.text.length + (this.#router?.heldBytes ?? 0);
+    return this.upstream.state.text.length + this.#retries.heldBytes + (this.#router?.heldBytes ?? 0);
   }
 
   get heldBytes(): number {
@@ -156,15 +177,14 @@ export class Connection implements RoutedConnection, BufferUser {
   receive(bytes: string): void {
     if (!this.isOpen) return;
     if (!this.hasUnanswered) this.#awaitingSinceMs = this.#context.previousTickMs;
-    this.#buffers.input.add(bytes);
-    this.#router?.add(bytes);
+    this.#addInput(this.#retries.add(bytes));
     this.sendInput();
   }
 
   /** The application has ended its input, but may still read. */
   finish(): void {
     if (!this.isOpen) return;
-    this.#ended ??= new EndedInput();
+    this.#endInput();
     if (!this.hasUnanswered) return this.end('application', CLOSED_BY_APPLICATION);
     if (this.upstream.stream === undefined) this.#dropInput('pops');
     this.routeAndSend();
@@ -179,6 +199,7 @@ export class Connection implements RoutedConnection, BufferUser {
   /** As in Redis, the requests that have arrived still run, up to the first one that blocks. */
   closed(): void {
     const { orphans } = this.#context;
+    if (this.isOpen) this.#endInput();
     if (!this.isOpen || !this.#mayOutliveSocket() || orphans.size >= ORPHANS_MAX)
       return this.destroy('application', CLOSED_BY_APPLICATION);
     orphans.add(this);
@@ -219,6 +240,7 @@ export class Connection implements RoutedConnection, BufferUser {
 
   redirected(slot: number): void {
     const detail = `hash slot ${slot} belongs to another shard`;
+    if (this.#ended?.hasTimedOut === true) return this.#refuseUnanswered(this.#ended);
     if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
     const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined) return this.end('not_resumable', `${detail}, but ${obstacle}`);
@@ -259,9 +281,14 @@ export class Connection implements RoutedConnection, BufferUser {
 
   noteReply(): void {
     this.#waits.answered();
+    this.#retries.noteReply();
     this.#awaitingSinceMs = this.#context.tickMs;
     this.#context.stuckMs = 0;
     if (this.lanes !== undefined) this.#context.budget.endTurn(this.#buffers);
+  }
+
+  noteRefusedRetry(): void {
+    this.#context.options.observe({ kind: 'retry', client: this.#socket.remoteAddress });
   }
 
   noteSlowPipeline(): void {
@@ -327,8 +354,9 @@ export class Connection implements RoutedConnection, BufferUser {
     this.#buffers.tick(elapsedMs, !this.isOpen);
     if (this.#buffers.isUnreadTooLong)
       return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
-    if (!this.isOpen) return this.#buffers.applyBackpressure();
+    if (!this.isOpen) return this.#awaitClosing();
 
+    this.#addInput(this.#retries.tick(nowMs - this.#context.previousTickMs));
     const waits = this.#waits;
     this.#backoff.tick(elapsedMs, this.upstream.isStranded);
     waits.tick(elapsedMs, nowMs, this.#checkpoint.isBlocked);
@@ -348,7 +376,8 @@ export class Connection implements RoutedConnection, BufferUser {
     this.upstream.confirm();
     this.#router?.tick(elapsedMs);
     if (!this.isOpen) return;
-    if (this.#backoff.mustLeave) this.move('failure', 'it has no quorum or is not serving');
+    if (this.#backoff.mustLeave && !this.#awaitsFinalReply())
+      this.move('failure', 'it has no quorum or is not serving');
     // A client that expects pushes or is in a transaction is resumed now, after the waiting requests.
     const { isPinned, replayFrom, answered } = this.#checkpoint;
     const expectsPushes = isPinned || (this.#router !== undefined && this.upstream.state.isSubscribed);
@@ -375,6 +404,7 @@ export class Connection implements RoutedConnection, BufferUser {
   destroy(reason: CloseReason, detail: string): void {
     if (this.#phase === 'closed') return;
     if (this.isOpen) this.#stopServing(reason, detail);
+    this.#retries.keep();
     this.#release();
     this.#socket.destroy();
   }
@@ -384,6 +414,50 @@ export class Connection implements RoutedConnection, BufferUser {
     if (!this.#checkpoint.isResumable) return 'it was in a state that cannot be resumed';
     if (input.start > this.#checkpoint.replayFrom) return 'a request did not fit in the buffers';
     return output.isAheadOfCheckpoint ? 'a reply did not fit in the buffers' : undefined;
+  }
+
+  /** A replica that is stopping still sends a reply which a move would lose. */
+  #awaitsFinalReply(): boolean {
+    const isRunning = !this.#checkpoint.isBlocked || this.#buffers.output.isAheadOfCheckpoint;
+    return this.hasUnanswered && isRunning && this.obstacleToMoving() !== undefined;
+  }
+
+  #addInput(bytes: string): void {
+    this.#buffers.input.add(bytes);
+    this.#router?.add(bytes);
+  }
+
+  /** A client that has waited may have timed out. Its requests must then not run beside their retries. */
+  #endInput(): void {
+    if (this.#ended !== undefined) return;
+    const retries = this.#retries;
+    const isWithheld = retries.withheldBytes > 0;
+    this.#addInput(retries.endInput());
+    this.#ended = new EndedInput();
+    if (this.#checkpoint.isBlocked) return;
+    if (retries.mayRetry) this.#abandonWrites();
+    this.#ended.hasTimedOut = retries.waitedMs >= (isWithheld ? RETRY_WAIT_MS : LATE_POP_MS);
+    if (!this.#ended.hasTimedOut || (this.upstream.isServed && !isWithheld)) return;
+    this.#dropInput('unsent');
+    const mayLeave = this.isOpen && this.stream !== undefined && this.obstacleToMoving() === undefined;
+    if (mayLeave && !this.upstream.isServed) this.#abandonStream('failure', 'the application has given up');
+  }
+
+  #abandonWrites(): void {
+    const { input } = this.#buffers;
+    const { replayFrom } = this.#checkpoint;
+    const start = replayFrom - input.skippedBytes;
+    this.#retries.abandon(input.start > replayFrom ? undefined : { start, chunks: input.from(replayFrom) });
+  }
+
+  /** A replica has found that no unanswered request has run, and the client has stopped waiting for them. */
+  #refuseUnanswered(ended: EndedInput): void {
+    if (!this.#abandonStream('redirected', 'the application has given up')) return;
+    const { input } = this.#buffers;
+    input.disownFrom(this.#checkpoint.answered);
+    ended.cut(input, this.#checkpoint, 'unsent');
+    input.truncate(this.#checkpoint.answered);
+    this.end('application', CLOSED_BY_APPLICATION);
   }
 
   /** A client that closes a blocked connection has given up, and an element taken for it would be lost. */
@@ -416,10 +490,12 @@ export class Connection implements RoutedConnection, BufferUser {
   }
 
   /** Keeps requests from running for a client that may have left. It does nothing while the input is open. */
-  #dropInput(forbidden: Forbidden): void {
+  #dropInput(wanted: Forbidden): void {
+    const forbidden = wanted === 'pops' && this.#ended?.hasTimedOut === true ? 'unsent' : wanted;
     if (this.#ended?.excludes(forbidden) !== false) return;
     const { input } = this.#buffers;
-    if (forbidden === 'unsent') this.lanes?.refuseUnsent(NOT_EXECUTED);
+    const refused = forbidden === 'unsent' ? this.lanes?.refuseUnsent(NOT_EXECUTED) : undefined;
+    if (refused !== undefined) this.#retries.forget((end) => refused.has(end + input.skippedBytes));
     if (!this.isOpen) return;
     const progress =
       this.lanes === undefined ? this.#checkpoint : { replayFrom: input.start, answered: input.start };
@@ -485,13 +561,17 @@ export class Connection implements RoutedConnection, BufferUser {
     this.upstream.adopt(checkpoint);
     if (checkpoint.state !== undefined) this.#router?.spreadState();
     this.#buffers.input.forget(checkpoint.replayFrom);
+    this.#retries.trim();
     if (checkpoint.wantsConfirmation || this.hasUnanswered) this.upstream.confirm();
   }
 
   #resume(): void {
     const { replayFrom, answered } = this.#checkpoint;
     const isSettled = this.#opener.attempts > 0 && this.#buffers.input.sentEnd <= answered;
-    if (!this.upstream.resume(this, { replayFrom, answered, blockedMs: this.blockedMs, isSettled })) return;
+    // A command for all shards must reach the others once it has run at one.
+    const isAbandoned = this.#ended?.hasTimedOut === true && !isSettled && this.#router?.fanOut === undefined;
+    const start = { replayFrom, answered, blockedMs: this.blockedMs, isSettled, isAbandoned };
+    if (!this.upstream.resume(this, start)) return;
     this.#backoff.streamOpened();
     this.#wantsStream = false;
   }
@@ -529,12 +609,23 @@ export class Connection implements RoutedConnection, BufferUser {
   #stopServing(reason: CloseReason, detail: string): void {
     this.#phase = 'ending';
     this.#leaveNotes();
+    this.#decideWrites(reason);
     this.upstream.close();
     this.#router?.upstreams.close();
     this.#router = undefined;
     this.#buffers.input.clear();
     this.#buffers.output.discardIncomplete();
     this.#context.options.observe({ kind: 'closed', client: this.#socket.remoteAddress, reason, detail });
+  }
+
+  /** Clients also retry when their connection breaks, unless they have ended it themselves, as with `QUIT`. */
+  #decideWrites(reason: CloseReason): void {
+    const { input, output } = this.#buffers;
+    const { answered, isBlocked, isResumable } = this.#checkpoint;
+    const isBroken = reason === 'replica' ? isResumable : reason !== 'shutdown';
+    const losesReplies = this.hasUnanswered || (reason === 'memory' && output.unreadBytes > 0);
+    if (isBroken && losesReplies && !this.hasInputEnded && !isBlocked) this.#abandonWrites();
+    this.#retries.decide(Math.max(input.sentEnd, answered) - input.skippedBytes);
   }
 
   /** A shard returns the elements of the pops that lie beyond the last checkpoint. */
@@ -547,8 +638,14 @@ export class Connection implements RoutedConnection, BufferUser {
         shard.notes.add(note, shard === this.upstream.shard && input.sentEnd > answered);
   }
 
+  #awaitClosing(): void {
+    if (this.#retries.isProbing) this.#retries.probe(this.#socket);
+    this.#settle();
+  }
+
   #settle(): void {
-    if (this.isOpen || this.#buffers.output.unreadBytes > 0) return this.#buffers.applyBackpressure();
+    if (this.isOpen || this.#buffers.output.unreadBytes > 0 || this.#retries.isProbing)
+      return this.#buffers.applyBackpressure();
     this.#release();
     if (!this.#buffers.output.isClosed) this.#socket.end();
   }

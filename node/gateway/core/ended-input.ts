@@ -28,6 +28,8 @@ export type Forbidden = (typeof LEVELS)[number];
 export type Progress = Pick<Checkpoint, 'replayFrom' | 'answered'>;
 
 export class EndedInput {
+  /** Set if the client has waited so long before the end that no request of it may be sent again. */
+  hasTimedOut = false;
   #forbidden: Forbidden | undefined;
   /**
    * The number of dropped requests. It is 0 if the first of them was sent, so that its outcome is unknown.

@@ -13,6 +13,8 @@ export interface ApplicationSocket {
   write(bytes: string): boolean;
   pause(): void;
   resume(): void;
+  /** Writes nothing. If the application has reset the connection, `Connection.closed` follows. */
+  probe(): void;
   /** Closes the socket after everything written has been sent. */
   end(): void;
   destroy(): void;
@@ -78,6 +80,8 @@ export type GatewayEvent =
   | { readonly kind: 'primary'; readonly cluster: string }
   | { readonly kind: 'promotion' }
   | { readonly kind: 'divided' }
+  /** A write is refused, because it may be the retry of one that has run. */
+  | { readonly kind: 'retry'; readonly client: string }
   /** The order `connection` has slowed a pipeline down. Only a few of these events are logged. */
   | { readonly kind: 'slowed'; readonly client: string; readonly isLogged: boolean }
   | { readonly kind: 'ambiguity'; readonly detail: string }
@@ -93,6 +97,8 @@ export interface GatewayOptions {
   readonly clusterId?: string | undefined;
   /** Whether some endpoints have yet to answer. By default, none is awaited. */
   readonly awaitsEndpoints?: () => boolean;
+  /** Whether input that is read now may have waited for a pause of the gateway. By default, it never pauses. */
+  readonly followsPause?: () => boolean;
   /** The default is `nearest`. */
   readonly preference?: Preference;
   /** Without it, the gateway measures nothing, and so follows the leader. */

@@ -10,9 +10,15 @@ import { CHOICE_PACE } from './choice/limits.ts';
 import { describeRivals } from './cluster-identity.ts';
 import { Connection, type ConnectionContext } from './connection.ts';
 import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io.ts';
-import { EXHAUSTED_MS_MAX, MOVES_PER_TICK_MAX, TICK_GAP_MS_MAX } from './limits.ts';
+import {
+  BUFFER_BYTES_PER_ABANDONED_WRITE,
+  EXHAUSTED_MS_MAX,
+  MOVES_PER_TICK_MAX,
+  TICK_GAP_MS_MAX,
+} from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
 import { Prober } from './prober.ts';
+import { AbandonedWrites } from './retries/abandoned-writes.ts';
 import { SlowPipelines } from './sharding/slow-pipelines.ts';
 import { type Shard, Shards } from './shards.ts';
 import { StartupWait } from './startup-wait.ts';
@@ -23,6 +29,7 @@ export class Gateway implements LinkListener {
   readonly links = new Map<Link, Shard>();
   readonly connections = new Set<Connection>();
   readonly budget: BufferBudget;
+  readonly abandoned: AbandonedWrites;
   readonly #context: ConnectionContext;
   readonly #startup: StartupWait;
   readonly #prober: Prober | undefined;
@@ -35,6 +42,8 @@ export class Gateway implements LinkListener {
   constructor(options: GatewayOptions) {
     this.shards = new Shards(options);
     this.budget = new BufferBudget(options.bufferBytes);
+    const abandonedMax = Math.ceil(options.bufferBytes / BUFFER_BYTES_PER_ABANDONED_WRITE);
+    this.abandoned = new AbandonedWrites(options.quorumTimeoutMs, abandonedMax);
     this.#startup = new StartupWait(options.awaitsEndpoints);
     this.#prober = options.stopwatch && new Prober(options.stopwatch, options.choicePace ?? CHOICE_PACE);
     const { shards, connections, budget } = this;
@@ -46,6 +55,7 @@ export class Gateway implements LinkListener {
       orphans: new Set(),
       budget,
       slowPipelines,
+      abandoned: this.abandoned,
       stuckMs: 0,
       tickMs: 0,
       previousTickMs: 0,
@@ -108,6 +118,7 @@ export class Gateway implements LinkListener {
     this.#startup.tick(elapsedMs);
     this.#reportAmbiguity();
     this.budget.tick(elapsedMs);
+    if (this.isAvailable) this.abandoned.tick(elapsedMs);
     let moves = 0;
     for (const connection of this.connections) {
       connection.tick(elapsedMs, nowMs);

@@ -15,6 +15,7 @@ export class KeptInput {
   /** It is undefined unless the connection is routed among shards. */
   #released: number | undefined;
   #sentEnd: number;
+  #skippedBytes = 0;
 
   constructor(start = 0) {
     this.#end = this.#sentEnd = start;
@@ -37,6 +38,11 @@ export class KeptInput {
   /** No request that ends after this offset can have run. It lies beyond `end` if sent input was dropped. */
   get sentEnd(): number {
     return this.#sentEnd;
+  }
+
+  /** How far renumbering has moved the offsets. */
+  get skippedBytes(): number {
+    return this.#skippedBytes;
   }
 
   get unsentBytes(): number {
@@ -113,6 +119,7 @@ export class KeptInput {
 
   /** Renumbers the input, so that it begins at `start`. None of it may have been sent. */
   renumber(start: number): void {
+    this.#skippedBytes += start - this.start;
     this.#end += start - this.start;
     this.disownFrom(start);
   }

@@ -64,6 +64,27 @@ export const HELD_BYTES_MAX = 4096 * KIB;
  */
 export const ELECTION_MS_MAX = 1_000;
 
+/** A client that leaves after waiting this long may have timed out. One that sends and leaves is quicker. */
+export const RETRY_WAIT_MS = 250;
+
+/** A client that leaves within this many ticks after a late reply may not have read it. */
+export const LATE_REPLY_TICKS = 10;
+
+/** Its socket is probed in the last but one of this many ticks. Together they are shorter than a late reply. */
+export const PROBE_TICKS = 3;
+
+/** A write that may be a retry waits at least this many ticks, of which the first can follow at once. */
+export const SUSPECT_TICKS = 2;
+
+/** This much of a pipeline is kept after it has been answered, because its client would retry all of it. */
+export const PIPELINE_BYTES_MAX = 4096 * KIB;
+
+/** Input that keeps arriving for longer without a break is no pipeline, but the requests of many callers. */
+export const PIPELINE_TICKS_MAX = 100;
+
+/** The gateway remembers one abandoned write for this many bytes of buffers. It takes a fifth of that. */
+export const BUFFER_BYTES_PER_ABANDONED_WRITE = KIB;
+
 /** The notes of closed connections are sent again if no replica has confirmed them after this time. */
 export const NOTES_REPEAT_MS = 500;
 

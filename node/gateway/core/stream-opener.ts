@@ -6,7 +6,7 @@ import type { Link } from './link.ts';
 import type { Shard } from './shards.ts';
 import type { Stream, StreamOwner } from './stream.ts';
 
-export type StreamStart = Pick<Opening, 'replayFrom' | 'answered' | 'blockedMs'> & {
+export type StreamStart = Pick<Opening, 'replayFrom' | 'answered' | 'blockedMs' | 'isAbandoned'> & {
   /** Whether no earlier stream can have received an unanswered request. */
   readonly isSettled: boolean;
 };
@@ -40,7 +40,7 @@ export class StreamOpener {
     start: StreamStart,
     topics: KeptTopics,
   ): Stream {
-    const { isSettled, ...progress } = start;
+    const { isSettled, isAbandoned, ...progress } = start;
     this.#attempts += 1;
     this.#reachedShards |= 1 << shard.number;
     shard.hasSessions = true;
@@ -52,6 +52,7 @@ export class StreamOpener {
       state,
       ...progress,
       ...(isSettled && { isSettled }),
+      ...(isAbandoned === true && { isAbandoned }),
     };
     return link.open(owner, opening, topics);
   }

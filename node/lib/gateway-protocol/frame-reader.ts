@@ -261,6 +261,7 @@ function readOpening(body: FrameBody): Opening {
   return {
     ...opening,
     ...((flags & OPENING_FLAG.isSettled) !== 0 && { isSettled: true }),
+    ...((flags & OPENING_FLAG.isAbandoned) !== 0 && { isAbandoned: true }),
     ...((flags & REQUIRED_OPENING_FLAGS) !== REQUIRED_OPENING_FLAGS && { isOutdated: true }),
   };
 }

@@ -77,6 +77,7 @@ export class GatewayFrameWriter extends FrameWriter implements GatewayFrames {
     const texts = text(remoteAddress) + text(localAddress) + text(state);
     const flags =
       (opening.isSettled === true ? OPENING_FLAG.isSettled : 0) |
+      (opening.isAbandoned === true ? OPENING_FLAG.isAbandoned : 0) |
       (opening.isOutdated === true ? 0 : REQUIRED_OPENING_FLAGS);
     this.frame(FRAME_TYPE.open, numbers + texts + String.fromCharCode(flags));
   }

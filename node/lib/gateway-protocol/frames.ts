@@ -24,6 +24,8 @@ export interface Opening {
   readonly blockedMs: number;
   /** Set if no earlier stream has received an unanswered request. */
   readonly isSettled?: boolean;
+  /** Set if the client has given up. The replica repeats the kept replies, and disowns the rest with `redirect`. */
+  readonly isAbandoned?: boolean;
   /** Set if the opening lacks the `REQUIRED_OPENING_FLAGS`. The replica refuses such a gateway. */
   readonly isOutdated?: boolean;
 }
@@ -287,7 +289,7 @@ export const FRAME_TYPE = {
   topics: 39,
 } as const;
 
-export const OPENING_FLAG = { isSettled: 1 } as const;
+export const OPENING_FLAG = { isSettled: 1, isAbandoned: 8 } as const;
 /** Gateways of release 0.6.0 and later set both in every opening. The handshake does not show the release. */
 export const REQUIRED_OPENING_FLAGS = 2 | 4;
 

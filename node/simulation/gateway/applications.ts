@@ -5,6 +5,7 @@ import type { GatewayFleet } from './gateway-fleet.ts';
 import type { SimulatedGateway } from './gateway-process.ts';
 import { LAST_MESSAGE, Ledger } from './ledger.ts';
 import { announcing, CHANNEL, DATABASES, fixed, PASSWORD, Program, QUEUE, USERS } from './program.ts';
+import { RetryingClient } from './retrying-client.ts';
 import { SearchProgram } from './search-program.ts';
 import { SubscriptionChanges } from './subscription-changes.ts';
 import type { GatewayWorld } from './world.ts';
@@ -22,6 +23,8 @@ const TIMEOUTS_MS = [100, 500, 1_500];
 const POOLING_SHARE = 0.02;
 const POOLED_MEAN_MS = 10_000;
 const SUBSCRIPTION_CHANGE_MEAN_MS = 60;
+/** The runs that have a client which sends its requests again. */
+const RETRYING_SHARE = 0.5;
 
 export class Applications {
   readonly ledger = new Ledger();
@@ -71,6 +74,10 @@ export class Applications {
     this.#endMs = endMs;
     for (let count = 0; count < this.#world.options.applications; count += 1) this.#startProgram();
     if (this.#random.chance(0.5) || this.#world.options.notifies === true) this.#startSubscriber();
+    const random = this.#random.fork('retries');
+    const prelude = this.#needsPassword ? [['AUTH', PASSWORD]] : [];
+    if (random.chance(RETRYING_SHARE))
+      new RetryingClient('retrying', random, this.#world, this.#fleet, { prelude, endMs }).run();
   }
 
   /** Reads the counters and the jobs, and publishes the last message. No other request may be open. */

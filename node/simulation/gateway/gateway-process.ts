@@ -4,6 +4,7 @@ import type { CloseReason, GatewayEvent, GatewayOptions } from '../../gateway/co
 import { Gateway } from '../../gateway/core/gateway.ts';
 import { ELECTION_MS_MAX, TICK_MS } from '../../gateway/core/limits.ts';
 import type { LinkRequest } from '../../lib/gateway-protocol/handshake.ts';
+import { RecentPause } from '../../lib/net/recent-pause.ts';
 import type { Machine } from '../machine/machine.ts';
 import { Process } from '../runtime/process.ts';
 import type { Random } from '../random.ts';
@@ -42,6 +43,7 @@ export class SimulatedGateway {
   readonly #random: Random;
   readonly #records = new Map<string, ConnectionRecord>();
   readonly #flapChecker: FlapChecker;
+  readonly #pause = new RecentPause();
   #outageSinceMs: number | undefined;
 
   constructor(name: string, random: Random, world: GatewayWorld, start: GatewayStart = {}) {
@@ -58,6 +60,7 @@ export class SimulatedGateway {
       quorumTimeoutMs,
       bufferBytes,
       stopwatch: { nowMs, idleMs: nowMs },
+      followsPause: () => this.#pause.isPaused(nowMs()) || this.#pause.hasJustEnded(nowMs()),
       choicePace: paceOf(zones),
       observe: (event) => this.#observe(event),
     });
@@ -102,6 +105,8 @@ export class SimulatedGateway {
       },
       pause: () => wire.pauseInput(),
       resume: () => wire.resumeInput(),
+      // A wire whose other end is closed closes by itself.
+      probe: () => undefined,
       end: () => wire.destroy(),
       destroy: () => wire.destroy(),
     });
@@ -128,6 +133,7 @@ export class SimulatedGateway {
     const { cluster, ports, stranger } = this.#world;
     for (const machine of cluster.machines) this.#keepLinked(machine, ports);
     if (stranger !== undefined) this.#keepLinked(stranger.machine, stranger.ports);
+    this.#pause.note(this.#world.time.now);
     this.core.tick(this.#world.time.now);
     this.process.after(TICK_MS, () => this.#tick());
   }

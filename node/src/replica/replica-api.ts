@@ -407,7 +407,7 @@ export interface GatewayStatus {
   readonly sessionsBytes: number;
   /** The memory of the replies that gateways have not confirmed. */
   readonly keptBytes: number;
-  /** The longest reply that a write through a gateway may have. */
+  /** The longest reply to a write that survives the failure of its replica. */
   readonly replyBytesMax: number;
 }
 

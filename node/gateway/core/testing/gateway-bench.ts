@@ -60,6 +60,7 @@ export class PlayedApplication implements ApplicationSocket {
   output = '';
   reads = true;
   isPaused = false;
+  probes = 0;
   isClosed = false;
 
   constructor(gateway: Gateway) {
@@ -72,6 +73,7 @@ export class PlayedApplication implements ApplicationSocket {
     return this.reads;
   }
 
+  readonly probe = (): void => void (this.probes += 1);
   readonly pause = (): void => void (this.isPaused = true);
   readonly resume = (): void => void (this.isPaused = false);
   readonly end = (): void => void (this.isClosed = true);

@@ -59,8 +59,8 @@ export class Executor implements NestedExecutor {
   }
 
   get neededReplyBytes(): number {
-    // A resumable session replaces a longer reply with an error.
-    if (this.#request !== undefined && !this.#store.scripts.isReading)
+    // A resumable session rolls back a request with a longer reply.
+    if (this.#request !== undefined && this.#request.kind !== 'final' && !this.#store.scripts.isReading)
       return Math.max(this.#request.replyBytesMax, this.#store.state.sessions.limits.replyBytesMax);
     return this.isRequestLocal || this.isOnce ? Infinity : 0;
   }
@@ -132,7 +132,7 @@ export class Executor implements NestedExecutor {
     const store = this.#store;
     const session = sessionFor(store, tag);
     if (session instanceof ErrorReply) return this.#endWrite(session);
-    const request = new SessionRequest(store, session, tag.position, command, args);
+    const request = new SessionRequest(store, session, tag, command, args);
     this.#request = request;
     const reply = request.begin() ?? refusal ?? this.#performRequest(command, request, context);
     if (!(reply instanceof PausedWrite)) return this.#endWrite(reply as Reply);

@@ -1,6 +1,6 @@
 /**
  * A request of a resumable connection while it is applied. It either takes effect and has its reply kept, or
- * changes nothing (invariant RepliesAreKept).
+ * changes nothing (invariant RepliesAreKept). Only a final request, which is never sent again, keeps no reply.
  */
 import type { SessionTag } from '../wrappers/session-tag.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
@@ -22,6 +22,7 @@ import { knownCommand } from './registry.ts';
 export const FENCED = new ErrorReply('ERR the session has moved or ended');
 export const OUT_OF_TURN = new ErrorReply('ERR the previous request of the session was not executed');
 export const UNKEPT_READ = new ErrorReply('ERR this read must be served outside of the log');
+export const TOO_LONG_TO_KEEP = new ErrorReply('ERR the reply is so long that the request must be final');
 export class NoRoom extends ErrorReply {
   readonly neededBytes: number;
   constructor(neededBytes: number) {
@@ -42,6 +43,8 @@ const FOR_ALL_SHARDS = /^kv\.(?:script|function|acl|config|session)\./;
 
 /** Determines what happens if the reply does not fit. */
 type RequestKind =
+  /** The reply is not kept, so the command runs as for a direct client. */
+  | 'final'
   /** The reply is short unless the command has changed nothing, like `SORT` without `STORE`. */
   | 'plain'
   /** The command returns the values that it takes or replaces, so it needs an undo journal. */
@@ -90,7 +93,7 @@ export class SessionRequest {
   constructor(
     store: RequestScope,
     session: ResumableSession,
-    position: number,
+    { position, isFinal = false }: SessionTag,
     { code, access }: Command,
     args: readonly string[],
   ) {
@@ -98,7 +101,8 @@ export class SessionRequest {
     const command = knownCommand(sent.code);
     const budgetBytes = store.units.memoryBudgetBytes;
     const isWaitingAgain = code === INTERNAL.beginWait && session.wait?.position === position;
-    this.kind = access === 'read' ? kindOfRead(command, sent.args) : kindOfWrite(command, sent.args);
+    if (access === 'read') this.kind = kindOfRead(command, sent.args);
+    else this.kind = isFinal ? 'final' : kindOfWrite(command, sent.args);
     this.args = isWaitingAgain ? args.with(2, String(session.wait?.ticket)) : args;
     this.#store = store;
     this.#session = session;
@@ -124,6 +128,7 @@ export class SessionRequest {
     if (this.kind === 'localRead') return UNKEPT_READ;
     if (this.kind === 'read') return undefined;
     if (this.#awaitsSplit) return SPLIT_PENDING;
+    if (this.kind === 'final') return undefined;
     const shortBytes = SHORT_REPLY_BYTES + REPLY_BYTES_PER_ARGUMENT * this.args.length;
     const neededBytes = Math.min(this.replyBytesMax, shortBytes);
     return neededBytes > this.#roomBytes ? new NoRoom(neededBytes) : undefined;
@@ -156,12 +161,14 @@ export class SessionRequest {
       return undefined;
     }
     if (this.#code === INTERNAL.takeForWait && this.#wait() === undefined) return undefined;
+    if (this.kind === 'final') return this.#advance();
     const shown = withoutDenials(reply, ignore);
     if (this.kind === 'read')
       return this.#keep(shown, Math.min(this.#roomBytes, KEPT_READ_BYTES_MAX)) ? undefined : UNKEPT_READ;
     if (this.#keep(shown, this.#isReversible() ? this.#roomBytes : Infinity)) return undefined;
     const neededBytes = replyTextLength(shown);
     if (neededBytes <= this.replyBytesMax) return new NoRoom(neededBytes);
+    if (this.#store.rules.passesLongReplies) return TOO_LONG_TO_KEEP;
     const error = new ErrorReply(
       `ERR the command was rolled back and has changed nothing, because its reply exceeds the ${this.replyBytesMax} bytes that can be kept for a gateway: request less at a time, or give the replicas more memory`,
     );
@@ -174,9 +181,14 @@ export class SessionRequest {
     if (text === undefined) return false;
     this.#store.work.charge(text.length / COPIED_BYTES);
     this.#store.state.gateways.keep(this.#session, this.position, text);
+    this.#advance();
+    return true;
+  }
+
+  #advance(): undefined {
+    this.#session.executed = this.position;
     this.#session.wait = undefined;
     this.#session.lastHashSlot = this.#store.state.shard?.ownership.slots.last;
-    return true;
   }
 
   #isReversible(): boolean {

@@ -47,6 +47,8 @@ export interface DataRules<Keyspace> {
   readonly hasCursorShare: boolean;
   /** See `GATEWAY_FAIR_SHARE`. */
   readonly gatewayFairShare: number;
+  /** Whether a write whose reply can never be kept may run as a final request. Otherwise it gets an error. */
+  readonly passesLongReplies: boolean;
   /** Whether a gateway's session counts a command such as `MGET` as executed after `CROSSSLOT`. */
   readonly keepsUndividedRefusals: boolean;
 

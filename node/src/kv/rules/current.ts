@@ -79,6 +79,7 @@ export const CURRENT_RULES: StoreRules = {
   protectsAllPops: true,
   hasCursorShare: true,
   gatewayFairShare: GATEWAY_FAIR_SHARE,
+  passesLongReplies: true,
   keepsUndividedRefusals: false,
 
   // Work and memory.

@@ -5,6 +5,7 @@
 import type { StoreRules } from '../scope/store-scope.ts';
 
 export const VERSION_7: Partial<StoreRules> = {
+  passesLongReplies: false,
   guardsImports: false,
   hasCursorShare: false,
   checksNegations: false,

@@ -9,4 +9,6 @@ export interface SessionTag {
   readonly previous: number;
   /** The gateway has the replies up to this position. */
   readonly confirmed: number;
+  /** Set if the gateway has agreed never to send this request again, so that its reply need not be kept. */
+  readonly isFinal?: boolean;
 }

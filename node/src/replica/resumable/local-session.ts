@@ -6,7 +6,13 @@
 import assert from 'node:assert/strict';
 import { ALL_SLOTS } from '../../../lib/sharding/ownership.ts';
 import { SESSION_GONE, SESSION_MOVED } from '../../kv/commands/internal/gateways.ts';
-import { FENCED, NoRoom, OUT_OF_TURN, UNKEPT_READ } from '../../kv/execution/session-request.ts';
+import {
+  FENCED,
+  NoRoom,
+  OUT_OF_TURN,
+  TOO_LONG_TO_KEEP,
+  UNKEPT_READ,
+} from '../../kv/execution/session-request.ts';
 import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { type KeptReply, keptReplies, NO_HANDLE, type ResumableSession } from '../../kv/state/gateways.ts';
 import { returnsUnconfirmedPops } from '../../kv/state/unconfirmed-pops.ts';
@@ -44,6 +50,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
   readonly executed: number;
   readonly keptPositions: readonly number[];
   onLost: ((loss: SessionLoss) => void) | undefined;
+  onLongReply: ((position: number) => void) | undefined;
   /** The gateway has the replies up to this position. */
   confirmed: number;
   readonly #host: SessionHost;
@@ -110,6 +117,12 @@ export class LocalSession implements AttachedSession, RequestOwner {
     if (!this.advance()) this.#host.schedule(this);
   }
 
+  makeFinal(): void {
+    if (this.#first?.finality !== 'announced') return;
+    this.#first.finality = 'final';
+    this.#host.schedule(this);
+  }
+
   isKept(position: number): boolean {
     return position <= this.#lastKept && position !== this.#lastUnkept && this.#failure === undefined;
   }
@@ -166,6 +179,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
         this.#repeatReply(request);
       } else if (this.#isDraining || this.#inFlight >= this.#window || this.confirmed < this.#lastUnkept)
         break;
+      else if (request.finality === 'announced') break;
       else if (request.neededBytes > 0 && !this.#hasRoom(request.neededBytes)) return false;
       else this.#send(request);
     }
@@ -205,6 +219,7 @@ export class LocalSession implements AttachedSession, RequestOwner {
       position,
       previous: this.#lastSent,
       confirmed: this.confirmed,
+      isFinal: request.finality === 'final',
     };
     this.#lastSent = position;
     this.#host.requests.write(code, args, request, 0);
@@ -231,12 +246,15 @@ export class LocalSession implements AttachedSession, RequestOwner {
       assert(isFirst, 'SessionsInOrder: a request is executed after all earlier ones of its connection');
       this.#lastKept = request.position;
       this.#window += 1;
-    } else if (!isFirst || outcome === OUT_OF_TURN || outcome === UNKEPT_READ || outcome instanceof NoRoom) {
+    } else if (!isFirst || isDeclined(outcome)) {
       // This includes a local refusal that has overtaken earlier requests.
       request.bypassesLog = outcome === UNKEPT_READ;
       request.neededBytes = outcome instanceof NoRoom ? outcome.neededBytes : 0;
       this.#window = 1;
-      return this.#endAttempt(request, false);
+      this.#endAttempt(request, false);
+      if (outcome !== TOO_LONG_TO_KEEP || !isFirst) return;
+      request.finality = 'announced';
+      return this.onLongReply?.(request.position);
     } else this.#lastUnkept = request.position;
     this.#dequeue(request);
     this.#endAttempt(request, isKept);
@@ -296,6 +314,15 @@ export class LocalSession implements AttachedSession, RequestOwner {
       request.deliver(this.#failure);
     }
   }
+}
+
+function isDeclined(outcome: Outcome): boolean {
+  return (
+    outcome === OUT_OF_TURN ||
+    outcome === UNKEPT_READ ||
+    outcome === TOO_LONG_TO_KEEP ||
+    outcome instanceof NoRoom
+  );
 }
 
 function isVersionFailure({ kind, reason }: Failure): boolean {

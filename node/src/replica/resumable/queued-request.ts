@@ -22,6 +22,8 @@ export class QueuedRequest implements WriteSink {
   isInFlight = false;
   /** Set when the log has declined to keep the reply of this read. */
   bypassesLog = false;
+  /** It changes when the reply has proved too long to keep. See `AttachedSession.onLongReply`. */
+  finality: 'repeatable' | 'announced' | 'final' = 'repeatable';
   /** The room that the session needs before the next attempt. */
   neededBytes = 0;
   readonly #owner: RequestOwner;

@@ -195,18 +195,22 @@ test('a write whose reply does not fit yet changes nothing, and runs once after 
   }
 });
 
-test('a write whose reply can never fit is rolled back with an error, which is kept', () => {
+test('a write whose reply can never fit changes nothing until it is final, and then keeps no reply', () => {
   const value = 'v'.repeat(370 * KIB);
   for (const [steps, request] of TAKINGS) {
     const setup = prepared(steps, value);
     const client = setup.connect();
-    const [error] = client.send(request);
-    assert.match(
-      messageOf(error),
-      /rolled back and has changed nothing, because its reply exceeds the 375466 bytes/,
-    );
-    assert.deepEqual(setup.connect(client.nextAttempt).send(request), [error]);
-    assert.deepEqual(setup.run(request), prepared(steps, value).run(request));
+    const announced: number[] = [];
+    client.session.onLongReply = (position) => announced.push(position);
+    const { revision } = setup.store.state;
+    client.send(request, 'INCR later');
+    setup.sessions.work();
+    assert.deepEqual([announced, client.outcomes, setup.store.state.revision], [[1], [], revision]);
+    client.session.makeFinal();
+    setup.sessions.work();
+    setup.sessions.work();
+    assert.deepEqual(client.outcomes, [prepared(steps, value).run(request), 1]);
+    assert.deepEqual(setup.connect({ ...client.nextAttempt, answered: 1 }).session.keptPositions, [2]);
   }
 });
 

@@ -51,6 +51,13 @@ export interface AttachedSession {
   /** Called at most once, and never after `end` or `detach`. Unanswered requests fail after the call. */
   onLost: ((loss: SessionLoss) => void) | undefined;
   /**
+   * Called when the reply to a write is too long to keep. The write has had no effect, and waits for
+   * `makeFinal`.
+   */
+  onLongReply: ((position: number) => void) | undefined;
+  /** Runs the write that waits after `onLongReply`. The gateway must have agreed never to send it again. */
+  makeFinal(): void;
+  /**
    * Like `ReplicaApi.write`, for writes and logged reads, whose positions must increase. A position up to
    * `executed` gets its kept reply; if there is none, the session is lost.
    *

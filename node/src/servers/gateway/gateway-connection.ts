@@ -49,6 +49,10 @@ export class GatewayConnection extends Connection<GatewayHooks> {
     return gateway === this.#stream.opening.gateway && connection === this.#stream.opening.connection;
   }
 
+  get hasFinalRequest(): boolean {
+    return this.hooks.resumption.hasFinalRequest && !this.usage().isWaiting;
+  }
+
   override get isParked(): boolean {
     return this.#stream.isParked;
   }
@@ -86,7 +90,8 @@ export class GatewayConnection extends Connection<GatewayHooks> {
 
   /** The client must get the replies to the requests that ran before its connection moved. */
   override closeGracefully(elapsedMs: number, mayGetJob = false): void {
-    if (!this.hooks.resumption.isReplaying) super.closeGracefully(elapsedMs, mayGetJob);
+    if (!this.hooks.resumption.isReplaying && !this.hasFinalRequest)
+      super.closeGracefully(elapsedMs, mayGetJob);
   }
 
   /** A gateway ends the stream when its client has closed the connection in both directions. */

@@ -34,8 +34,8 @@ export function feedLanes(
       text = input.between(head.start, Math.max(head.end, head.start + PAYLOAD_BYTES_MAX));
     }
     const own = text.slice(head.start - textStart, head.end - textStart);
-    if (use === 'whole') lanes.addWhole(own, request);
-    else lanes.addDivided(own, use);
+    if (use === 'whole') lanes.addWhole(own, head.end, request);
+    else lanes.addDivided(own, head.end, use);
     end = head.end;
     held.shift();
   }

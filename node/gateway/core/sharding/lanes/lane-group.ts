@@ -92,14 +92,14 @@ export class LaneGroup implements LaneOwner {
     return this.#requestBytes() < this.#bytesMax();
   }
 
-  addWhole(text: string, { name, key = '' }: NamedRequest): void {
+  addWhole(text: string, end: number, { name, key = '' }: NamedRequest): void {
     const request = new WholeRequest();
     if (name === 'eval' || name === 'eval_ro') this.#script = request;
-    this.#add(request, [new Part(request, keySlot(key), text)]);
+    this.#add(request, end, [new Part(request, keySlot(key), text)]);
   }
 
   /** The command uses up the modes that apply only to the connection's next command. */
-  addDivided(text: string, division: Division): void {
+  addDivided(text: string, end: number, division: Division): void {
     const { upstream } = this.#context.connection;
     const { replyMode = 'on', isCachingException = false, tracking } = upstream.state.fields;
     const isCached = isCachingException && tracking?.[0] === 'optin';
@@ -115,7 +115,7 @@ export class LaneGroup implements LaneOwner {
         replyMode: replyMode === 'off' ? 'off' : 'on',
         isCachingException: false,
       });
-    this.#add(request, request.takeParts());
+    this.#add(request, end, request.takeParts());
     this.#context.observe({ kind: 'divided' });
   }
 
@@ -194,10 +194,12 @@ export class LaneGroup implements LaneOwner {
     }
   }
 
-  /** Answers the parts that no replica has received with this error, so that they never run. */
-  refuseUnsent(error: string): void {
+  /** Answers the parts that no replica has received with this error, so that they never run. Returns the ends of their requests. */
+  refuseUnsent(error: string): Set<number> {
     const unsent = this.#lanes.values().flatMap((lane) => lane.withdrawUnsent());
-    for (const part of [...unsent, ...this.#queued.takeAll()]) this.receive(part, error, true);
+    const parts = [...unsent, ...this.#queued.takeAll()];
+    for (const part of parts) this.receive(part, error, true);
+    return new Set(parts.map(({ request }) => request.end));
   }
 
   /** Parks all upstreams. Returns a position beyond all that they have seen, and the last shard in use. */
@@ -249,7 +251,8 @@ export class LaneGroup implements LaneOwner {
     return this.#context.budget.isScarce ? ALLOWANCE_BYTES : LANES_BYTES_MAX;
   }
 
-  #add(request: LaneRequest, parts: Iterable<Part>): void {
+  #add(request: LaneRequest, end: number, parts: Iterable<Part>): void {
+    request.end = end;
     request.number = this.#lastRequest += 1;
     this.#requests.push(request);
     this.#replyBytes += request.replyBytes;

@@ -26,6 +26,8 @@ const NO_PARTS: readonly Part[] = [];
 export abstract class LaneRequest {
   /** Increases with each request of a connection. */
   number = 0;
+  /** The offset of its end in the input of its connection. */
+  end = 0;
   isDelivered = false;
   /**
    * The invalidations that a shard has sent after its reply to this request, and that must not overtake it.

@@ -53,6 +53,8 @@ export class Lane implements StreamOwner {
   readonly #incomplete = new ChunkQueue();
   /** Set if output that did not fit in memory has been passed on before its checkpoint. */
   #isAheadOfCheckpoint = false;
+  /** False while the shard runs a part whose reply it cannot keep. */
+  #isResumable = true;
   readonly #scanner = new ReplyScanner();
   /** The beginning of the push that is being read. It is undefined during a reply. */
   #push: string | undefined;
@@ -148,7 +150,8 @@ export class Lane implements StreamOwner {
     upstream.confirm();
     // The client is busy, even if it needs only other shards.
     upstream.stream?.listen();
-    if (this.#backoff.mustLeave) this.#abandonStream('failure', 'it has no quorum or is not serving');
+    if (this.#backoff.mustLeave && !this.#awaitsFinalReply())
+      this.#abandonStream('failure', 'it has no quorum or is not serving');
     else this.#followPreferred();
   }
 
@@ -178,7 +181,8 @@ export class Lane implements StreamOwner {
     if (checkpoint !== undefined || this.#isAheadOfCheckpoint) this.#readOutput();
     if (checkpoint !== undefined && connection.isOpen) this.#adopt(checkpoint);
     connection.routeAndSend();
-    if (checkpoint?.isResumable === false) this.endedByReplica('its stream can no longer be resumed');
+    if (!this.#isResumable && this.#answered === this.#end)
+      this.endedByReplica('its stream can no longer be resumed');
   }
 
   sendInput(): void {
@@ -253,6 +257,7 @@ export class Lane implements StreamOwner {
   #adopt(checkpoint: Checkpoint): void {
     const { upstream } = this;
     const { answered, wantsConfirmation } = checkpoint;
+    this.#isResumable = checkpoint.isResumable;
     if (answered < this.#answered) return upstream.adoptOutdated(checkpoint, this.#answered);
     if (
       answered > this.#input.sentEnd ||
@@ -272,6 +277,11 @@ export class Lane implements StreamOwner {
     return this.#answered < this.#end || this.upstream.state.expectsPushes;
   }
 
+  /** Whether a move would lose a reply. */
+  #awaitsFinalReply(): boolean {
+    return this.#isAheadOfCheckpoint || !this.#isResumable;
+  }
+
   #resume(): void {
     const answered = this.#answered;
     const isSettled = this.#input.sentEnd <= answered;
@@ -282,7 +292,7 @@ export class Lane implements StreamOwner {
   /** Returns to the last checkpoint. If that is impossible, it ends the connection and returns false. */
   #abandonStream(reason: MoveReason, detail: string): boolean {
     const { connection } = this.#context;
-    if (this.#isAheadOfCheckpoint) {
+    if (this.#awaitsFinalReply()) {
       connection.end(
         'not_resumable',
         `it lost its replica (${detail}) while a reply did not fit in the buffers`,
@@ -300,7 +310,7 @@ export class Lane implements StreamOwner {
   /** A lane moves to a preferred replica only if the application cannot notice it. */
   #followPreferred(): void {
     const { shard, state } = this.upstream;
-    const isNoticeable = this.#isAheadOfCheckpoint || state.expectsPushes || state.fields.isWatching === true;
+    const isNoticeable = this.#awaitsFinalReply() || state.expectsPushes || state.fields.isWatching === true;
     if (this.upstream.shouldTryPreferred(!isNoticeable))
       this.#abandonStream(shard.replicas.preferenceReason, 'another replica is preferred');
   }

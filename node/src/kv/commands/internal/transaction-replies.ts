@@ -110,7 +110,7 @@ class LongReplies {
     this.#packer?.packAll();
     const held = eachMember(this.#packer?.finish() ?? []);
     if (executor.neededReplyBytes < Infinity) this.#packer = undefined;
-    // A resumable session replaces these replies with an error, so they never reach the digest.
+    // A resumable session rolls such a transaction back, so its replies never reach the digest.
     if (this.#isDigestOpen && this.#neededBytes === Infinity) {
       const bytesMax = recordedBytesMax(units.memoryBudgetBytes);
       return new DeferredDigest(this.#count, held, bytesMax, earlyDigestOf(this.#store, this.#count));

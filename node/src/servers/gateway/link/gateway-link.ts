@@ -21,7 +21,7 @@ import { GATEWAY_SILENCE_MS_MAX, STATUS_INTERVAL_MS } from '../../../../lib/gate
 import type { Topic } from '../../../../lib/gateway-protocol/topics.ts';
 import type { SessionsApi } from '../../../replica/resumable/sessions-api.ts';
 import type { ClientTransport, TransportListener } from '../../resp/output/client-transport.ts';
-import { HALF_CLOSED_MS, TOO_MANY_CLIENTS } from '../../resp/limits.ts';
+import { CLOSE_SWEEP_MS, HALF_CLOSED_MS, TOO_MANY_CLIENTS } from '../../resp/limits.ts';
 import { DrainingConnections } from './draining-connections.ts';
 import { RECLAIM_INTERVAL_MS, WAITS_SILENCE_MS_MAX } from './limits.ts';
 import type { LinkHost, StreamConnection } from './link-host.ts';
@@ -173,9 +173,13 @@ export class GatewayLink implements TransportListener, GatewayFrames<Buffer> {
     for (const stream of this.#streams.values()) stream.detach(reason);
   }
 
-  /** Detaches the streams, and closes the link. */
+  /** Detaches the streams, each as soon as that loses no reply, and then closes the link. */
   leave(reason: string): void {
-    this.detachStreams(reason);
+    const streams = [...this.#streams.values()];
+    const movable = streams.filter(({ id }) => this.#connections.get(id)?.hasFinalRequest !== true);
+    for (const stream of movable) stream.detach(reason);
+    if (movable.length < streams.length)
+      return void this.#owner.host.loop.after(CLOSE_SWEEP_MS, () => this.leave(reason));
     this.closed();
     this.#transport.endOutput();
     this.#owner.host.loop.after(HALF_CLOSED_MS, () => this.#transport.destroy());

@@ -11,6 +11,8 @@ import type { LinkStream } from './link-stream.ts';
 export interface StreamConnection {
   readonly client: { readonly authenticated: boolean; shardChannelsElsewhere: number };
   readonly awaitsJob: boolean;
+  /** Whether a move would lose the reply to a write, which is too long to keep. */
+  readonly hasFinalRequest: boolean;
   /** See `GracefulClose`. */
   closeGracefully(elapsedMs: number, mayGetJob: boolean): void;
   /** See `AttachedSession.noteSilence`. */

@@ -74,6 +74,8 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   #nextKept = 0;
   /** The position of the last request that must not be repeated. */
   #unrepeatable = 0;
+  /** The position of the last write whose reply is too long to keep. */
+  #final = 0;
   /** The position of the request before the last one that blocked. */
   #blockedAfter = -1;
   /** Set if the connection has moved here with subscriptions. */
@@ -87,7 +89,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     this.#stream = stream;
     this.#caller = caller;
     this.#parts = parts;
-    this.holder = new SessionHolder(setup, caller);
+    this.holder = new SessionHolder(setup, caller, (position) => this.#announceFinal(position));
     this.slots = new GatewaySlotCheck(stream, parts, this, counts);
     this.#position = this.#previous = this.#opened = replayFrom;
     this.#latest = {
@@ -127,6 +129,11 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   /** True while requests that an earlier stream may have executed have not been dispatched again. */
   get isReplaying(): boolean {
     return this.#parts.wait.reason === 'resumption' || this.#opened < this.#executed;
+  }
+
+  /** True until the gateway has a reply that no other replica could repeat. */
+  get hasFinalRequest(): boolean {
+    return this.#writer.confirmedPosition < this.#final;
   }
 
   encoded(bytes: number, completeBytes: number, position: number, bookmark: Bookmark | undefined): void {
@@ -444,6 +451,14 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
     return true;
   }
 
+  /** The write runs once the gateway knows that it must close the connection if this replica fails. */
+  #announceFinal(position: number): void {
+    this.#final = position;
+    this.#unrepeatable = Math.max(this.#unrepeatable, position);
+    this.#writer.announce();
+    this.#parts.connection.replied();
+  }
+
   /** Runs as late as possible, because the commands in a transaction change the state when it is answered. */
   #capture(): void {
     const { transaction } = this.#parts;
@@ -470,6 +485,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   #confirmed(number: number): void {
     this.#writer.noteConfirmed(number);
     this.holder.session?.confirm(this.#writer.confirmedPosition);
+    if (this.hasFinalRequest && this.#writer.isAnnounced) this.holder.session?.makeFinal();
     this.slots.redirectIfDue();
     this.#parts.wait.resume('checkpoint');
   }

@@ -45,6 +45,7 @@ export class SessionHolder {
   readonly #setup: StreamSetup;
   readonly #stream: GatewayStream;
   readonly #caller: Caller;
+  readonly #onLongReply: (position: number) => void;
   /** The session that the connection had at an earlier replica, until a request needs it here. */
   #unattached: StoredSession | undefined;
   #isAttaching = false;
@@ -52,7 +53,8 @@ export class SessionHolder {
   /** Set once the stream is over, and called when its session has been left or ended. */
   #released: (() => void) | undefined;
 
-  constructor(setup: StreamSetup, caller: Caller) {
+  constructor(setup: StreamSetup, caller: Caller, onLongReply: (position: number) => void) {
+    this.#onLongReply = onLongReply;
     this.#setup = setup;
     this.#stream = setup.stream;
     this.#caller = caller;
@@ -142,6 +144,7 @@ export class SessionHolder {
         this.session = outcome;
         this.user = user;
         this.#unattached = undefined;
+        outcome.onLongReply = this.#onLongReply;
         outcome.onLost = (loss) => this.#lose(loss);
       }
       if (this.#released !== undefined) this.#letGo(this.#released);

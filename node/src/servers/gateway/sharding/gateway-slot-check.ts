@@ -72,6 +72,7 @@ export class GatewaySlotCheck implements SlotCheck {
 
   /** A request that this shard has executed is never redirected, because only this shard has its reply. */
   check(entry: CommandEntry, args: readonly string[]): CheckedArguments {
+    if (this.#stream.opening.isAbandoned === true && !this.#progress.isExecutedHere) return this.#disown();
     const ownership = this.#parts.server.sharding?.isSharded === true ? this.ownership : null;
     const checked =
       ownership === null || this.#progress.isExecutedHere
@@ -79,6 +80,13 @@ export class GatewaySlotCheck implements SlotCheck {
         : this.#checkNew(fullName(entry, args), args, ownership);
     if (checked !== 'later') this.#readiness.note(entry, args);
     return checked;
+  }
+
+  /** The client has given up, so a request that has not run must never run. */
+  #disown(): 'later' {
+    this.#redirect(this.#progress.previousPosition, 0);
+    this.#parts.wait.begin('shard');
+    return 'later';
   }
 
   #checkNew(name: string, args: readonly string[], ownership: Ownership): CheckedArguments {

@@ -4,6 +4,7 @@ import type { Command } from '../../../kv/declaration/command.ts';
 import { asKeyword } from '../../../kv/declaration/keyword.ts';
 import { refuseLongKey } from '../../../kv/declaration/command-keys.ts';
 import { quotable, unknownSubcommand } from '../../../kv/error-replies.ts';
+import { RETRY_MARK } from '../../../../lib/gateway-protocol/refused-retry.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
 import type { Observer } from '../../../events/replica-events.ts';
 import type { ReplicaApi } from '../../../replica/replica-api.ts';
@@ -19,6 +20,12 @@ import {
 
 const NO_PASSWORD = new ErrorReply('NOAUTH Authentication required.');
 
+/** A gateway asks for this error. It must not be one after which clients retry by themselves. */
+export const RETRY_REFUSED = new ErrorReply(
+  'UNKNOWNOUTCOME this request was not run again: the same write from this host has been executed, or may have been, ' +
+    'but its client stopped waiting for the reply. Repeat the request only if it is not a retry',
+);
+
 /** The error if the request must be refused. `args` are without the command's name. */
 export function refusalOf(
   entry: CommandEntry,
@@ -26,7 +33,8 @@ export function refusalOf(
   authenticated: boolean,
   replica: ReplicaApi,
 ): ErrorReply | undefined {
-  if (!fitsArity(entry.arity, args.length)) return wrongArity(entry.name);
+  if (!fitsArity(entry.arity, args.length))
+    return args[0] === RETRY_MARK ? RETRY_REFUSED : wrongArity(entry.name);
   if (!authenticated && !entry.open) return NO_PASSWORD;
   return entry.data === undefined ? undefined : refuseData(entry.data, args, replica);
 }

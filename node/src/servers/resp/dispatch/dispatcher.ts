@@ -15,6 +15,7 @@ import {
   refusalOf,
   refusalOfTooLarge,
   refuseLargeRequest,
+  RETRY_REFUSED,
   unknownCommand,
 } from '../commands/command-refusal.ts';
 import { commandEntry, entryForArguments } from '../commands/command-table.ts';
@@ -236,9 +237,11 @@ export class Dispatcher {
 
   /** A refused EXEC ends its transaction. */
   #refuse({ name, transaction }: CommandEntry, why: ErrorReply | Failure): true {
-    if (why instanceof ErrorReply)
-      this.responder.refuse(name, transaction === 'exec' ? this.#parts.transaction.abort(why) : why);
-    else this.responder.replyRefused(name, why);
+    if (why instanceof ErrorReply) {
+      const error = transaction === 'exec' ? this.#parts.transaction.abort(why) : why;
+      // EXECABORT would suggest that the transaction has had no effect.
+      this.responder.refuse(name, why === RETRY_REFUSED ? why : error);
+    } else this.responder.replyRefused(name, why);
     return true;
   }
 

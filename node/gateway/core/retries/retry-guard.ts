@@ -1,0 +1,231 @@
+/**
+ * Keeps the retries of one connection's client from repeating a write unnoticed. It remembers the writes that
+ * the client abandons, and screens its input for those that other connections have abandoned.
+ *
+ * Clients retry a whole *pipeline*, which is the input since the connection was last idle. Offsets count the
+ * bytes that have passed the screen, and so do not change when the input is renumbered.
+ */
+import type { BufferBudget } from '../buffer-budget.ts';
+import { ChunkQueue } from '../chunk-queue.ts';
+import {
+  LATE_REPLY_TICKS,
+  PIPELINE_BYTES_MAX,
+  PIPELINE_TICKS_MAX,
+  PROBE_TICKS,
+  RETRY_WAIT_MS,
+  TICK_MS,
+} from '../limits.ts';
+import type { AbandonedWrite, AbandonedWrites } from './abandoned-writes.ts';
+import { RetryScreen, type ScreenedConnection } from './retry-screen.ts';
+import { WriteFinder } from './write-finder.ts';
+
+export interface GuardContext {
+  readonly abandoned: AbandonedWrites;
+  readonly budget: BufferBudget;
+  readonly options: { readonly followsPause?: () => boolean };
+}
+
+export interface GuardedConnection extends ScreenedConnection {
+  /** Whether all input is answered, and no transaction is open. */
+  readonly isIdle: boolean;
+  /** The offset up to which the input is answered. */
+  readonly answeredOffset: number;
+}
+
+/** Input that begins with a request outside of a transaction. */
+export interface Requests {
+  readonly start: number;
+  readonly chunks: Iterable<string>;
+}
+
+export class RetryGuard {
+  /** How long the client has waited for its next reply, without the pauses of the gateway. */
+  waitedMs = 0;
+  readonly #connection: GuardedConnection;
+  readonly #context: GuardContext;
+  readonly #host: string;
+  #screen: RetryScreen | undefined;
+  /** The beginning of the pipeline, as far as there is room for it. */
+  readonly #pipeline = new ChunkQueue();
+  #pipelineStart = 0;
+  #pipelineTicks = 0;
+  #end = 0;
+  /** How long it has waited since its last input. Some clients have one timeout for all replies together. */
+  #silentMs = 0;
+  /** Set if the gateway has paused while the client may have been waiting. */
+  #hasPaused = false;
+  /** Counts down after a reply that may have crossed the client's timeout. */
+  #lateTicks = 0;
+  /** The undecided writes, each with the offset of its end. Undefined until the client has stopped waiting. */
+  #abandoned: Map<AbandonedWrite, number> | undefined;
+  /** Counts down while it is unknown whether the client has read its last replies. */
+  #probeTicks = 0;
+
+  constructor(connection: GuardedConnection, context: GuardContext, remoteAddress: string) {
+    this.#connection = connection;
+    this.#context = context;
+    this.#host = remoteAddress.replace(/:\d+$/, '');
+  }
+
+  /** The unanswered part of the pipeline shares its memory with the connection's input. */
+  get heldBytes(): number {
+    const answeredBytes = this.#connection.answeredOffset - this.#pipelineStart;
+    return Math.min(this.#pipeline.memoryBytes, Math.max(0, answeredBytes)) + (this.#screen?.heldBytes ?? 0);
+  }
+
+  /** The input that waits for the decision on an abandoned write. */
+  get withheldBytes(): number {
+    return this.#screen?.isWaiting === true ? this.#screen.heldBytes : 0;
+  }
+
+  get isProbing(): boolean {
+    return this.#probeTicks > 0;
+  }
+
+  /** Whether a client that leaves now may have timed out. */
+  get mayRetry(): boolean {
+    const isWaiting = !this.#isIdle() && this.#isLate();
+    return isWaiting || this.#lateTicks > 0 || this.#context.options.followsPause?.() === true;
+  }
+
+  /** Returns the input that may be sent. */
+  add(bytes: string): string {
+    this.#silentMs = 0;
+    if (this.#isIdle()) this.#beginPipeline();
+    else if (this.#pipelineTicks > PIPELINE_TICKS_MAX) this.#pipeline.clear();
+    return this.#record(this.#screen === undefined ? bytes : this.#screen.add(bytes));
+  }
+
+  /** Returns the input that was withheld. */
+  endInput(): string {
+    const rest = this.#record(this.#screen?.open() ?? '');
+    this.#screen = undefined;
+    return rest;
+  }
+
+  noteReply(): void {
+    if (this.#isLate()) this.#lateTicks = LATE_REPLY_TICKS;
+    this.waitedMs = 0;
+    this.#hasPaused = false;
+  }
+
+  /** Frees the pipeline if no retry can need it any more, or if its memory is needed. */
+  trim(): void {
+    if ((this.#lateTicks === 0 && this.#isIdle()) || this.#context.budget.isScarce) this.#pipeline.clear();
+  }
+
+  /** Returns the input that may be sent. */
+  tick(gapMs: number): string {
+    const { abandoned } = this.#context;
+    if (this.#lateTicks > 0) this.#lateTicks -= 1;
+    this.#pipelineTicks += 1;
+    if (this.#connection.hasUnanswered || this.withheldBytes > 0) {
+      this.waitedMs += TICK_MS;
+      this.#silentMs += TICK_MS;
+      this.#hasPaused ||= gapMs >= RETRY_WAIT_MS;
+    }
+    const passed = this.#record(this.#screen?.tick() ?? '');
+    if (passed !== '') return passed;
+    if (this.#screen?.isClear === true && !abandoned.hasHost(this.#host)) this.#screen = undefined;
+    this.trim();
+    return '';
+  }
+
+  /** Remembers the writes of the pipeline. `unanswered` supplies those for which it had no room. */
+  abandon(unanswered: Requests | undefined): void {
+    const { caller, isIdle } = this.#connection;
+    if (this.#abandoned !== undefined || caller === undefined) return;
+    this.#abandoned = new Map();
+    const known = this.#remember({ start: this.#pipelineStart, chunks: this.#pipeline }, 0, caller);
+    if (unanswered !== undefined && this.#pipelineStart + this.#pipeline.bytes < this.#end)
+      this.#remember(unanswered, known, caller);
+    if (isIdle && this.#abandoned.size > 0) this.#probeTicks = PROBE_TICKS;
+  }
+
+  /** Forgets the abandoned writes that have not run and never will, so that their retries may. */
+  forget(hasNotRun: (end: number) => boolean): void {
+    for (const [write, end] of this.#abandoned ?? []) {
+      if (!hasNotRun(end)) continue;
+      this.#context.abandoned.remove(write);
+      this.#abandoned?.delete(write);
+    }
+  }
+
+  /** Called when the connection is over. No request that ends after `sentEnd` has run. */
+  decide(sentEnd: number): void {
+    this.#screen = undefined;
+    this.#pipeline.clear();
+    this.forget((end) => end > sentEnd);
+    if (!this.isProbing) this.keep();
+  }
+
+  /** Records that the client has not read the replies to the remaining writes. */
+  keep(): void {
+    for (const write of this.#abandoned?.keys() ?? []) this.#context.abandoned.keep(write);
+    this.#abandoned?.clear();
+    this.#probeTicks = 0;
+  }
+
+  /**
+   * Call this in every tick while `isProbing`. A client that closes without reading resets the connection,
+   * which only a write to the socket reveals. If there is no reset, the client has its replies.
+   */
+  probe(socket: { probe(): void }): void {
+    this.#probeTicks -= 1;
+    if (this.#probeTicks === 1) socket.probe();
+    else if (this.#probeTicks === 0) this.forget(() => true);
+  }
+
+  #isIdle(): boolean {
+    return this.#connection.isIdle && this.#screen?.isClear !== false;
+  }
+
+  #isLate(): boolean {
+    return Math.max(this.waitedMs, this.#silentMs) >= RETRY_WAIT_MS || this.#hasPaused;
+  }
+
+  #beginPipeline(): void {
+    const { abandoned, options } = this.#context;
+    this.#pipeline.clear();
+    this.#pipelineStart = this.#end;
+    this.#pipelineTicks = this.#lateTicks = this.waitedMs = 0;
+    this.#hasPaused = options.followsPause?.() === true;
+    const isSuspect = this.#hasPaused || abandoned.hasHost(this.#host);
+    this.#screen = isSuspect
+      ? new RetryScreen(this.#connection, abandoned, this.#host, this.#hasPaused)
+      : undefined;
+  }
+
+  #record(bytes: string): string {
+    const pipeline = this.#pipeline;
+    if (this.#pipelineStart + pipeline.bytes === this.#end && pipeline.bytes < PIPELINE_BYTES_MAX)
+      pipeline.push(bytes);
+    this.#end += bytes.length;
+    return bytes;
+  }
+
+  /** Leaves out the writes that begin before `from`. Returns the offset before which it has seen all. */
+  #remember({ start, chunks }: Requests, from: number, caller: string): number {
+    const finder = new WriteFinder(this.#host, start);
+    const found: { readonly digest: string; readonly head: { readonly end: number } }[] = [];
+    let seen = from;
+    for (const bytes of chunks) {
+      finder.add(bytes);
+      for (let piece = finder.next(); piece !== undefined; piece = finder.next()) {
+        const { head, write } = piece;
+        if (head === undefined || head.start < from) continue;
+        seen = head.start + 1;
+        // The write behind a refusal has run, whatever becomes of the refusal.
+        if (write !== undefined)
+          found.push({ digest: write.digest, head: write.kind === 'refusal' ? { end: 0 } : head });
+      }
+      if (found.length >= this.#context.abandoned.room) break;
+    }
+    for (const { digest, head } of found.slice(0, this.#context.abandoned.room))
+      this.#abandoned?.set(
+        this.#context.abandoned.add(this.#host, digest, finder.hasChangedCaller ? undefined : caller),
+        head.end,
+      );
+    return seen;
+  }
+}

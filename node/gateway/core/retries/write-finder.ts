@@ -1,0 +1,107 @@
+/** Cuts the input of a connection into requests, and gives each write a digest that its retry has too. */
+import { hash } from 'node:crypto';
+import { RETRY_MARK } from '../../../lib/gateway-protocol/refused-retry.ts';
+import { BLOCKING_COMMANDS, WRITES } from '../../../lib/gateway-protocol/route-table.ts';
+import { HEAD_BYTES_MAX } from '../limits.ts';
+import { describeRequest, ENDS_TRANSACTION } from '../sharding/request-keys.ts';
+import { type RequestHead, RequestScanner } from '../sharding/request-scanner.ts';
+
+/** After these commands, the same bytes may mean another write, or get no reply. */
+const CHANGES_CALLER: ReadonlySet<string> = new Set(['auth', 'hello', 'select', 'reset', 'client|reply']);
+
+const DIGEST_LENGTH = 28;
+
+/** A request, the beginning of a long one, or a further part of it. */
+export interface Piece {
+  readonly bytes: string;
+  /** Undefined for a further part. */
+  readonly head?: RequestHead;
+  readonly write?: Write | undefined;
+}
+
+export interface Write {
+  /** It covers the host, and the first `HEAD_BYTES_MAX` bytes of the request or of each in a transaction. */
+  readonly digest: string;
+  /** A `transaction` is reported at its `EXEC`. A `refusal` stands for a write: see `refusedRetry`. */
+  readonly kind: 'command' | 'transaction' | 'refusal';
+}
+
+export class WriteFinder {
+  /** Set when a command is found that may change the user, the database or the reply mode. */
+  hasChangedCaller = false;
+  readonly #host: string;
+  readonly #scanner: RequestScanner;
+  /** The input that has not been returned. It begins at `#offset`. */
+  #text = '';
+  #offset: number;
+  #head: RequestHead | undefined;
+  #transaction: { digest: string; writes: boolean } | undefined;
+
+  /** A request must begin at the offset `start`, outside of a transaction. */
+  constructor(host: string, start: number) {
+    this.#host = host;
+    this.#scanner = new RequestScanner(start);
+    this.#offset = start;
+  }
+
+  get heldBytes(): number {
+    return this.#text.length;
+  }
+
+  add(bytes: string): void {
+    this.#text += bytes;
+    this.#scanner.add(bytes);
+  }
+
+  /** Returns undefined if it needs more input. */
+  next(): Piece | undefined {
+    const head = (this.#head ??= this.#scanner.next());
+    const start = head?.start ?? this.#scanner.passed;
+    if (start > this.#offset) return { bytes: this.#take(start) };
+    if (head === undefined) return undefined;
+    const arrived = this.#offset + this.#text.length;
+    const end = Math.min(head.end, head.words.length > 0 ? start + HEAD_BYTES_MAX : arrived);
+    if (end > arrived) return undefined;
+    this.#head = undefined;
+    const bytes = this.#take(end);
+    return { bytes, head, write: this.#writeOf(head.words, bytes) };
+  }
+
+  /** Returns the incomplete request that is left when `next` needs more input. The finder is then spent. */
+  takeRest(): string {
+    return this.#take(this.#offset + this.#text.length);
+  }
+
+  #take(end: number): string {
+    const bytes = this.#text.slice(0, end - this.#offset);
+    this.#text = this.#text.slice(bytes.length);
+    this.#offset = end;
+    return bytes;
+  }
+
+  #writeOf(words: readonly string[], bytes: string): Write | undefined {
+    if (words.length === 0) return undefined;
+    const { name, isWrapped } = describeRequest(words);
+    const transaction = this.#transaction;
+    this.hasChangedCaller ||= CHANGES_CALLER.has(name);
+    if (ENDS_TRANSACTION.has(name)) this.#transaction = undefined;
+    // `PXKV.ONCE` recognizes its own retries.
+    if (isWrapped) return undefined;
+    if (words[1] === RETRY_MARK && words[2]?.length === DIGEST_LENGTH)
+      return { digest: words[2], kind: 'refusal' };
+    if (transaction === undefined) {
+      if (name === 'multi') this.#transaction = { digest: this.#host, writes: false };
+      // A second attempt to take an element repeats nothing, and a worker must not fail because of another.
+      if (!WRITES.has(name) || BLOCKING_COMMANDS.has(name)) return undefined;
+      return { digest: digestOf(this.#host, bytes), kind: 'command' };
+    }
+    if (name === 'exec' && transaction.writes) return { digest: transaction.digest, kind: 'transaction' };
+    transaction.digest = digestOf(transaction.digest, bytes);
+    transaction.writes ||= WRITES.has(name);
+    return undefined;
+  }
+}
+
+function digestOf(prefix: string, bytes: string): string {
+  return hash('sha1', `${prefix} ${bytes}`, 'base64');
+}

@@ -1,0 +1,99 @@
+/** Clients time out, and send their writes again through the same gateway. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { poll } from '../testing/poll.ts';
+import { RealCluster } from '../testing/real-cluster.ts';
+import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
+import { askOnce, RespConnection } from '../testing/resp-connection.ts';
+import { encodeCommands } from '../../node/lib/redis/encode-commands.ts';
+
+const REFUSED = /^-UNKNOWNOUTCOME this request was not run again/;
+/** The default of redis-rb. */
+const TIMEOUT_MS = 1_000;
+const INCR = ['INCRBY', 'balance', '100'];
+const TRANSACTION = [['MULTI'], ['INCR', 'n'], ['EXEC']];
+
+/** Returns a connection that has written, so that its next write needs no further round trip. */
+async function usedConnection(port: number): Promise<RespConnection> {
+  const connection = await RespConnection.open(port);
+  await connection.ask('INCR', 'warm');
+  return connection;
+}
+
+async function timeOut(connection: RespConnection, requests: readonly string[][]): Promise<void> {
+  const replies = connection.pipeline(requests);
+  await pause(TIMEOUT_MS);
+  connection.close();
+  assert.equal((await replies).at(-1), undefined);
+}
+
+test('a retry is refused if its first attempt has run, and runs if that has not', async (t) => {
+  const cluster = await RealCluster.start(t);
+  const gateway = await RealGateway.start(cluster, { t, args: FOLLOW_LEADER });
+
+  await t.test('the followers freeze, and accept the writes later', async () => {
+    const leader = await cluster.leader();
+    const followers = cluster.indexes.filter((index) => index !== leader);
+    const [first, second] = [await usedConnection(gateway.port), await usedConnection(gateway.port)];
+    for (const index of followers) cluster.signal(index, 'SIGSTOP');
+    await Promise.all([timeOut(first, [INCR]), timeOut(second, TRANSACTION)]);
+    const retrying = await RespConnection.open(gateway.port);
+    const retried = retrying.pipeline([INCR, ...TRANSACTION, ['MGET', 'balance', 'n']]);
+    for (const index of followers) cluster.signal(index, 'SIGCONT');
+    const [incremented = '', , , executed = '', values] = await retried;
+    // A new leader may have dropped the first attempts.
+    assert.ok(REFUSED.test(incremented) || incremented === ':100\r\n', incremented);
+    assert.ok(REFUSED.test(executed) || executed === '*1\r\n:1\r\n', executed);
+    assert.equal(values, '*2\r\n$3\r\n100\r\n$1\r\n1\r\n');
+    assert.equal(await retrying.ask(...INCR), ':200\r\n');
+    retrying.close();
+  });
+
+  await t.test('the write is sent to replicas that have lost power', async () => {
+    await cluster.allReady();
+    const connection = await usedConnection(gateway.port);
+    for (const index of cluster.indexes) cluster.signal(index, 'SIGSTOP');
+    await timeOut(connection, [['INCR', 'visits']]);
+    const retrying = await RespConnection.open(gateway.port);
+    const retried = retrying.ask('INCR', 'visits');
+    await cluster.kill(...cluster.indexes);
+    for (const index of cluster.indexes) cluster.restart(index);
+    assert.equal(await retried, ':1\r\n');
+    assert.equal(await retrying.ask('GET', 'visits'), '$1\r\n1\r\n');
+    retrying.close();
+  });
+});
+
+test('a reply that crosses the timeout of its client counts as unread', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const gateway = await RealGateway.start(cluster, { t });
+
+  /** Sends an increment whose reply is late, and returns when the gateway has written that reply. */
+  const answerLate = async (socket: Socket, key: string): Promise<void> => {
+    await once(socket, 'connect');
+    const sentBytes = await gateway.metric('sent_bytes_total');
+    cluster.signal(0, 'SIGSTOP');
+    socket.write(encodeCommands([['INCR', key]]));
+    await pause(TIMEOUT_MS / 2);
+    cluster.signal(0, 'SIGCONT');
+    await poll('the reply is written', async () => (await gateway.metric('sent_bytes_total')) > sentBytes);
+  };
+
+  // Like redis-py, the client shuts the socket down before it closes it.
+  const deaf = connect(gateway.port, '127.0.0.1').pause();
+  await answerLate(deaf, 'unread');
+  await once(deaf.end(), 'finish');
+  deaf.destroy();
+  assert.match(await askOnce(gateway.port, 'INCR', 'unread'), REFUSED);
+
+  const attentive = connect(gateway.port, '127.0.0.1');
+  const reply = once(attentive, 'data');
+  await answerLate(attentive, 'read');
+  await reply;
+  attentive.destroy();
+  assert.equal(await askOnce(gateway.port, 'INCR', 'read'), ':2\r\n');
+  assert.equal(await gateway.metric('refused_retries_total'), 1);
+});
