@@ -61,6 +61,30 @@ const GIVING_UP: readonly Mutant[] = [
   },
 ];
 
+const RETRIES: readonly Mutant[] = [
+  {
+    name: 'retry does not wait for its first attempt',
+    file: 'gateway/core/retries/retry-screen.ts',
+    replace: "if (!earlier.isDecided) return 'wait';",
+    by: "if (!earlier.isDecided) return 'run';",
+    why: 'a write runs twice, and its client is told of one execution',
+  },
+  {
+    name: 'retry refused although its write has not run',
+    file: 'gateway/core/retries/retry-guard.ts',
+    replace: 'this.forget((end) => end > sentEnd);',
+    by: '',
+    why: 'every timeout during an outage becomes an error',
+  },
+  {
+    name: 'abandoned refusal forgotten',
+    file: 'gateway/core/retries/write-finder.ts',
+    replace: 'words[2]?.length === DIGEST_LENGTH',
+    by: 'words[2]?.length === 0',
+    why: 'the second retry of a write runs it again',
+  },
+];
+
 const IDLE_CONNECTIONS: readonly Mutant[] = [
   {
     name: 'session of a waiting connection not attached',
@@ -281,6 +305,7 @@ const SUBSCRIPTIONS: readonly Mutant[] = [
 export const GATEWAY_MUTANTS: readonly Mutant[] = [
   ...CORE,
   ...GIVING_UP,
+  ...RETRIES,
   ...IDLE_CONNECTIONS,
   ...NEAREST_REPLICA,
   ...LINEAGES,

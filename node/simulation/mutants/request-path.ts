@@ -170,8 +170,8 @@ const REPLAYS: readonly Mutant[] = [
   {
     name: 'connection closes during its replay',
     file: GATEWAY_CONNECTION,
-    replace: 'if (!this.hooks.resumption.isReplaying) super.',
-    by: 'super.',
+    replace: '!this.hooks.resumption.isReplaying && !this.hasFinalRequest',
+    by: '!this.hasFinalRequest',
     why: 'a job that was popped before the move is never delivered',
     seenBy: resumptionTest(
       'a gateway that stops during a move gets the replies to all requests that have run',
