@@ -2,7 +2,7 @@
 
 # -- Whether the chart creates the cluster. A parent chart can use it as the condition of its dependency.
 enabled: true
-# -- Name of the PaxosCluster, and of the Service that clients use. Defaults to the release name.
+# -- Name of the PaxosCluster, which is the prefix of its Services and Secrets. Defaults to the release name.
 name: ''
 # -- Appended to the name after a hyphen, so that it differs from the names of a parent chart. A result of more than 36 characters is shortened with a hash. Changing it replaces the cluster with an empty one.
 nameSuffix: ''
@@ -39,11 +39,10 @@ storage:
     whenDeleted: Retain
     # -- What happens to the volume of a replica that is removed by scaling down.
     whenScaled: Delete
-# -- Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node. Fields: requests, limits.
+# -- Resource requests and limits of each replica. The memory request defaults to the limit, which should be at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node. If no amount of memory is given, a new cluster gets a limit of 1Gi. Fields: requests, limits.
 resources:
   requests:
     cpu: 100m
-    memory: 256Mi
 # Controls which nodes the pods run on.
 scheduling:
   # -- Labels that a node must have.
@@ -98,7 +97,7 @@ writeService: null
 readService: null
 # -- Opens port 26379 on the client Service, for applications that are configured for Redis Sentinel. A change restarts the pods one at a time. Fields: masterName, secretName.
 sentinel: null
-# -- Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail. Fields: bind, image, nodeSelector, tolerations, priorityClassName, resources, prefer, quorumTimeoutSeconds, lingerSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
+# -- The gateways, which run on each node by default, behind the Service <name>-gateway. Through them, commands run exactly once even if replicas fail. Fields: enabled, bind, image, nodeSelector, tolerations, priorityClassName, resources, prefer, quorumTimeoutSeconds, lingerSeconds, pod, externalService, tlsSecretName, clientCertificateSecretName.
 gateway: null
 # How the Prometheus operator finds the replicas' metrics.
 monitoring:

@@ -1,5 +1,5 @@
-# Clients outside Kubernetes connect through an internal load balancer of the cloud provider. If you trust
-# the network, you can replace spec.tls with service.allowWithoutTls.
+# Clients outside Kubernetes reach the gateways through an internal load balancer of the cloud provider. If
+# you trust the network, you can replace spec.tls with gateway.externalService.allowWithoutTls.
 apiVersion: paxoskv.dev/v1alpha1
 kind: PaxosCluster
 metadata:
@@ -7,12 +7,11 @@ metadata:
 spec:
   tls:
     managed: true
-  service:
-    type: LoadBalancer
-    external:
+  gateway:
+    externalService:
       host: kv.internal.example.com
-    annotations:
-      networking.gke.io/load-balancer-type: Internal
+      annotations:
+        networking.gke.io/load-balancer-type: Internal
   networkPolicy:
     clients:
       - ipBlock:

@@ -21,7 +21,6 @@ spec:
   resources:
     requests:
       cpu: '1'
-      memory: 4Gi
     limits:
       # The replicas divide the memory limit among data, clients and scripts, and stay within it.
       # Do not set a CPU limit, because a throttled replica loses elections.
@@ -45,9 +44,6 @@ spec:
         effect: NoSchedule
     nodeSelector:
       node.example.com/pool: databases
-  gateway:
-    # The gateways keep the connections of applications open when a replica or its node fails.
-    bind: true
   tls:
     managed: true
   backup:

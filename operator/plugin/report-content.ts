@@ -120,8 +120,9 @@ export class Report {
   async #addObjects(): Promise<void> {
     const kubectl = this.#kubectl;
     const { name } = this.#cluster.metadata;
+    const { spec, status } = this.#cluster;
     this.#add('objects/paxoscluster', this.#cluster);
-    const kinds = this.#cluster.spec.gateway === undefined ? KINDS : [...KINDS, 'daemonsets'];
+    const kinds = (spec.gateway ?? status.gateway) === undefined ? KINDS : [...KINDS, 'daemonsets'];
     await Promise.all(
       kinds.map(async (kind) =>
         this.#add(`objects/${kind}`, await this.#attempt(kind, kubectl.list(kind, clusterSelector(name)))),

@@ -48,5 +48,9 @@ test('the bindings of the new cluster lead to its own gateways, and replace none
   const spec = specOf({}, { gateway, users });
   assert.deepEqual(spec['gateway'], { bind: true });
   assert.deepEqual(spec['users'], [{ name: 'shop', rules: '+@read' }]);
-  assert.equal(specOf({}, { gateway: {} })['gateway'], undefined);
+});
+
+test('the new cluster does without gateways if the original does, and never gets their certificate', () => {
+  assert.deepEqual(specOf({}, { gateway: { enabled: false } })['gateway'], { enabled: false });
+  assert.equal(specOf({}, { gateway: { tlsSecretName: 'for-demo' } })['gateway'], undefined);
 });

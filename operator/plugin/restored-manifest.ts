@@ -32,7 +32,7 @@ export interface RestoreRequest {
 
 /**
  * Two clusters must not share an archive, a standby or an external address, and the new cluster must start
- * running. A copy needs gateways only if its applications are bound to them.
+ * running.
  */
 const NOT_COPIED = new Set([
   'backup',
@@ -74,13 +74,16 @@ export function restoredManifest(request: RestoreRequest, nowMs: number): object
 }
 
 /** A tool that copies the bindings must not replace those of the original. */
-function bindingsOf({ origin }: RestoreRequest): object {
+function bindingsOf({ name, origin }: RestoreRequest): object {
   const { externalService: _, ...gateway } = origin?.spec?.gateway ?? {};
   const users = origin?.spec?.users?.map((user) => {
     const { binding: __, ...kept } = user;
     return kept;
   });
-  return { ...('bind' in gateway && gateway.bind && { gateway }), ...(users && { users }) };
+  // Their certificate names the original. Without `spec.gateway`, the operator asks for another one.
+  const isUsable =
+    !('tlsSecretName' in gateway) || gateway.enabled === false || origin?.metadata.name === name;
+  return { ...(origin?.spec?.gateway && isUsable && { gateway }), ...(users && { users }) };
 }
 
 function tlsOf({ name, origin, tlsSecret }: RestoreRequest): object {

@@ -29,7 +29,7 @@ export function registerClusterMetrics(registry: Registry, clusters: () => reado
   };
   gauge(
     'condition',
-    "A condition of a cluster's status: 1 true, 0 false, -1 unknown",
+    "A condition of a cluster's status: 1 true, 0 false, -1 unknown or not requested",
     ['type'],
     (made, { namespace, name, conditions }) => {
       for (const type of CONDITION_TYPES)

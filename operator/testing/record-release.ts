@@ -88,7 +88,15 @@ async function record(): Promise<Omit<EarlierObjects, 'release'>> {
   };
 
   const { apiVersion, kind } = PAXOS_CLUSTER;
-  const spec = { replicas: 5, image: 'good:1', storage: { retentionPolicy: { whenScaled: 'Retain' } } };
+  const spec = {
+    replicas: 5,
+    image: 'good:1',
+    // A real API server would store its default.
+    resources: { requests: { cpu: '100m', memory: '256Mi' } },
+    storage: { retentionPolicy: { whenScaled: 'Retain' } },
+    // Nothing here runs a DaemonSet.
+    gateway: { enabled: false },
+  };
   server.create(PAXOS_CLUSTER, { apiVersion, kind, metadata: NAME, spec } as never);
   let controller = await start();
   await settled('5/5');

@@ -39,7 +39,6 @@ export async function createCluster(): Promise<void> {
     replicas: 3,
     storage: { size: '1Gi' },
     resources: { limits: { memory: '512Mi' } },
-    gateway: { bind: true },
   });
   await CLUSTER.healthy(START_MS);
   console.log((await NAMESPACE.must('get', 'pxc')).trimEnd());

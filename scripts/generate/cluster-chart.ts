@@ -1,16 +1,28 @@
 /** Generates the values of the cluster chart and their schema from the description of the spec. */
 import { dump } from 'js-yaml';
-import type { Field, Fields } from '../../operator/src/resource/schema/description.ts';
+import { defaulted, type Field, type Fields } from '../../operator/src/resource/schema/description.ts';
 import { type Schema, structuralSchema } from '../../operator/src/resource/schema/structural-schema.ts';
+import { RESOURCES } from '../../operator/src/resource/spec/resources.ts';
 import { SPEC } from '../../operator/src/resource/spec/spec.ts';
 
 /** Only the operator sets `shardOf`. */
-const { shardOf: _, ...USER_FIELDS } = SPEC.fields;
+const { shardOf: _, ...SPEC_FIELDS } = SPEC.fields;
+const USER_FIELDS = {
+  ...SPEC_FIELDS,
+  // Helm would merge a default amount of memory into every upgrade, so `_resources.tpl` adds it instead.
+  resources: defaulted(
+    {
+      ...RESOURCES,
+      meaning: `${RESOURCES.meaning} If no amount of memory is given, a new cluster gets a limit of 1Gi.`,
+    },
+    { requests: { cpu: '100m' } },
+  ),
+};
 
 /** The chart's own values, in addition to the fields of the spec. */
 const OWN_VALUES = `# -- Whether the chart creates the cluster. A parent chart can use it as the condition of its dependency.
 enabled: true
-# -- Name of the PaxosCluster, and of the Service that clients use. Defaults to the release name.
+# -- Name of the PaxosCluster, which is the prefix of its Services and Secrets. Defaults to the release name.
 name: ''
 # -- Appended to the name after a hyphen, so that it differs from the names of a parent chart. A result of more than 36 characters is shortened with a hash. Changing it replaces the cluster with an empty one.
 nameSuffix: ''

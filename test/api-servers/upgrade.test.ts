@@ -135,3 +135,38 @@ test(`Helm upgrades both charts of ${name}`, async (t) => {
   }
   await assertCurrentDefinition();
 });
+
+const limited = (memory: string): object => ({ requests: { cpu: '100m' }, limits: { memory } });
+
+test('a Helm release of 0.6.0 keeps its resources until its values change the memory limit', async (t) => {
+  const namespace = await makeNamespace();
+  t.after(() => removeNamespace(namespace));
+  const earlier = scratchDirectory();
+  writeSources(releaseNamed('0.6.0').commit, earlier, ['charts']);
+  await applyAll(manifestsIn('manifests/crd.yaml'));
+  await untilEstablished(DEFINITION);
+  const resourcesAfter = async (
+    release: string,
+    resources: object | undefined,
+    from = '.',
+  ): Promise<unknown> => {
+    const chart = path.join(from, 'charts/paxoskv-cluster');
+    mustHelm(namespace, ['upgrade', '--install', release, chart], { paused: true, resources });
+    const output = '--output=jsonpath={.spec.resources}';
+    return JSON.parse(await mustKubectl(['get', `pxc/${release}`, '--namespace', namespace, output]));
+  };
+  const values = [
+    undefined,
+    { limits: { memory: '8Gi' } },
+    { limits: { memory: 2 ** 30 } },
+    { requests: { memory: '2Gi' } },
+  ];
+  for (const [index, resources] of values.entries()) {
+    const before = await resourcesAfter(`kept-${index}`, resources, earlier);
+    for (const upgrade of ['first', 'second'])
+      assert.deepEqual(await resourcesAfter(`kept-${index}`, resources), before, `${upgrade} upgrade`);
+  }
+  assert.deepEqual(await resourcesAfter('kept-0', { limits: { memory: '2Gi' } }), limited('2Gi'));
+  assert.deepEqual(await resourcesAfter('new', undefined), limited('1Gi'));
+  assert.deepEqual(await resourcesAfter('new', undefined), limited('1Gi'));
+});

@@ -1,4 +1,4 @@
-/** A cluster with `gateway.bind`, used through the Secret that its status names. */
+/** A cluster with the default gateways, used through the Secret that its status names. */
 import assert from 'node:assert/strict';
 import { fromSecret, startApplication } from './testing/application.ts';
 import { Cluster } from './testing/cluster.ts';
@@ -8,7 +8,7 @@ import { startProber } from './testing/prober.ts';
 import { CREATION_TIMEOUT_MS, SMALL_SPEC, story, type World } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
-const BOUND = { gateway: { bind: true } };
+const BOUND = { gateway: undefined };
 /** Kubernetes takes 50 s to notice that a node is down, and the operator names a node after 60 s. */
 const NOTICED_MS = 150_000;
 

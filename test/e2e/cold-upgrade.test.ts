@@ -9,7 +9,7 @@ import { releaseNamed } from '../testing/releases.ts';
 import { Cluster } from './testing/cluster.ts';
 import { PRESENT } from './testing/operator.ts';
 import { assertFilled, fill } from './testing/shards.ts';
-import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
+import { CREATION_TIMEOUT_MS, SMALL_DEFAULTS, story } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 const OBSERVED_MS = 90_000;
@@ -27,7 +27,7 @@ story(
     const chart = path.join(directory, 'charts', 'paxoskv-operator');
     await operator.install({ chart, image: images.operator }, WITH_DEFINITION);
     const cluster = new Cluster(namespace, 'demo');
-    await cluster.apply({ ...SMALL_SPEC, image: images.node });
+    await cluster.apply({ ...SMALL_DEFAULTS, image: images.node });
     await cluster.healthy(CREATION_TIMEOUT_MS);
     await fill(cluster, 'from 0.5.0');
     const uids = async (): Promise<string[]> => (await cluster.pods()).map(({ metadata }) => metadata.uid);

@@ -7,7 +7,7 @@ import type { Pod } from './testing/kube.ts';
 import { TAINT } from './testing/nodes.ts';
 import { installOperator } from './testing/placement.ts';
 import { type Prober, startProber } from './testing/prober.ts';
-import { story, type World } from './testing/story.ts';
+import { story, type World, UNBOUND } from './testing/story.ts';
 import { until, untilTrue } from './testing/waiting.ts';
 
 const SERVICE = 'demo-gateway:6379';
@@ -31,7 +31,7 @@ story(
     const [node = ''] = world.nodes.workers;
     await world.nodes.taint(node);
     await installOperator(world, false, { refuseWithoutGateway: true });
-    const cluster = await world.createCluster(1, { gateway: {} });
+    const cluster = await world.createCluster(1, { gateway: UNBOUND });
     const probe = await startProber(world.namespace, { name: 'prober', spec: placementOn(node) });
     const scene = { ...world, cluster, node, probe };
     await join(scene);

@@ -1,5 +1,5 @@
 import { fromGatewayBinding, startApplication } from './testing/application.ts';
-import { story } from './testing/story.ts';
+import { story, UNBOUND } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 const CHANGE_MS = 120_000;
@@ -15,7 +15,7 @@ story('a gateway on a selected node follows the cluster to TLS, and is removed',
     await cluster.gatewaysReady(CHANGE_MS);
     log(`applied ${JSON.stringify(patch)}`);
   };
-  await change({ gateway: spec });
+  await change({ gateway: { ...UNBOUND, ...spec } });
   const plain = await startApplication(namespace, {
     name: 'plain',
     env: [fromGatewayBinding('REDIS_URL', 'uri')],
@@ -32,7 +32,7 @@ story('a gateway on a selected node follows the cluster to TLS, and is removed',
 
   // The gateway would wait for this application.
   await namespace.killPod('encrypted');
-  await cluster.patch({ gateway: null });
+  await cluster.patch({ gateway: { enabled: false } });
   const kinds = 'daemonsets,pods,services,secrets,serviceaccounts,networkpolicies';
   await untilTrue(
     'no object of the gateways is left',

@@ -5,7 +5,7 @@ import type { Cluster } from './testing/cluster.ts';
 import type { Pod } from './testing/kube.ts';
 import { installOperator } from './testing/placement.ts';
 import { SIDECAR_SAMPLE, sidecarSample } from './testing/sidecar.ts';
-import { story, type World } from './testing/story.ts';
+import { story, type World, UNBOUND } from './testing/story.ts';
 
 /** The time that the manual promises. */
 const FAILOVER_MS = 2_000;
@@ -30,7 +30,7 @@ story(
     await installOperator(world, false);
     const cluster = await world.createCluster(3);
     const replicas = await cluster.pods();
-    await cluster.patch({ gateway: {} });
+    await cluster.patch({ gateway: UNBOUND });
     assert.equal((await cluster.gatewaysReady(BACK_MS)).length, world.nodes.workers.length);
     assert.deepEqual(uidsOf(await cluster.pods()), uidsOf(replicas), 'no replica restarts');
     const leader = await cluster.leader();

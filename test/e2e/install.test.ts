@@ -7,7 +7,10 @@ import { conditionOf, inPod, type ReplicaRow } from './testing/cluster.ts';
 story(
   'a cluster of three replicas starts and serves Redis clients, and its status is correct',
   async (world) => {
-    const cluster = await world.createCluster(3, { sentinel: { secretName: 'demo-auth' } });
+    const cluster = await world.createCluster(3, {
+      gateway: undefined,
+      sentinel: { secretName: 'demo-auth' },
+    });
     const { status } = await cluster.read();
 
     const replicas = JSON.parse(await inPod(cluster, 'paxosctl status --output=json')) as ReplicaRow[];
@@ -37,7 +40,7 @@ story(
       assert.equal(await load.command(['GET', 'greeting'], service), '$5\r\nhello\r\n', `through ${service}`);
     }
 
-    const master = `demo.${world.namespace.name}.svc`;
+    const master = `demo-gateway.${world.namespace.name}.svc`;
     for (const port of [26_379, 26_380]) {
       const named = await load.command(['SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster'], 'demo', port);
       assert.deepEqual(valueOf(named ?? ''), [master, '6379'], `at port ${port}`);
@@ -47,6 +50,7 @@ story(
       /\b26380\b/,
     );
     assert.equal(await load.command(['GET', 'greeting'], master), '$5\r\nhello\r\n');
+    assert.match((await load.command(['ROLE'], master)) ?? '', /^\*3\r\n\$6\r\nmaster/);
     world.log(`both Sentinel ports name ${master}`);
 
     await load.progress(300);

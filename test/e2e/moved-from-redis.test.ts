@@ -9,7 +9,7 @@ import { ApplicationChart, BOUND_ENVIRONMENT } from '../testing/application-char
 import { documentedCode } from '../testing/documented-code.ts';
 import { scratchFolder } from '../testing/plugin.ts';
 import { application, REDIS, REDIS_ENVIRONMENT, REDIS_PASSWORD } from './testing/shop-with-redis.ts';
-import { SMALL_SPEC, story } from './testing/story.ts';
+import { SMALL_DEFAULTS, story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
 const KEYS = 5_000;
@@ -51,7 +51,7 @@ story(
     chart.write('templates/redis.yaml', REDIS);
     chart.write('templates/application.yaml', application(REDIS_ENVIRONMENT));
     await shell(
-      `helm install shop ../shop --wait --set replicaCount=1 --set-json 'kv=${JSON.stringify(SMALL_SPEC)}'`,
+      `helm install shop ../shop --wait --set replicaCount=1 --set-json 'kv=${JSON.stringify(SMALL_DEFAULTS)}'`,
     );
     await askRedis('EVAL', FILL, '0');
     await askRedis('SET', 'session', 'open', 'EXAT', EXPIRES_AT);

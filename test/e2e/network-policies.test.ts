@@ -1,7 +1,7 @@
 /** Who can connect to which port of the replicas, the gateways and the operator. */
 import type { Namespace, Pod } from './testing/kube.ts';
 import { type Prober, startProber } from './testing/prober.ts';
-import { CREATION_TIMEOUT_MS, inNewNamespace, story } from './testing/story.ts';
+import { CREATION_TIMEOUT_MS, inNewNamespace, story, UNBOUND } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
 const ENFORCED_MS = 45_000;
@@ -18,7 +18,7 @@ story(
       context.skip('E2E_WITHOUT_NETWORK_POLICIES says that the cluster does not enforce them');
       return;
     }
-    const cluster = await world.createCluster(3, { gateway: {} });
+    const cluster = await world.createCluster(3, { gateway: UNBOUND });
     const [gateway] = await cluster.gatewaysReady(CREATION_TIMEOUT_MS);
     const [replica] = await cluster.pods();
     const [operator] = await world.operator.pods();

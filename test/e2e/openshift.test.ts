@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import { mustKubectl } from '../testing/api-server.ts';
 import type { KubeObject } from './testing/kube.ts';
-import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
+import { CREATION_TIMEOUT_MS, SMALL_DEFAULTS, story } from './testing/story.ts';
 import { Cluster } from './testing/cluster.ts';
 import { until } from './testing/waiting.ts';
 
@@ -44,7 +44,7 @@ story(
 
     // The namespace assigns no user yet, so the pods get that of the image.
     const cluster = new Cluster(namespace, 'demo');
-    await cluster.apply({ ...SMALL_SPEC, replicas: 3 });
+    await cluster.apply({ ...SMALL_DEFAULTS, replicas: 3 });
     await until('a pod is refused', REFUSED_MS, async () => {
       const events = await namespace.events('FailedCreate');
       return events.some(({ message }) => message.includes('runAsUser'))
@@ -71,7 +71,7 @@ story(
     const load = await world.load(cluster);
     const uidsBefore = (await cluster.pods()).map(({ metadata }) => metadata.uid);
     await namespace.must('delete', 'paxosclusters.paxoskv.dev', 'demo', '--cascade=orphan');
-    await cluster.apply({ ...SMALL_SPEC, replicas: 3 });
+    await cluster.apply({ ...SMALL_DEFAULTS, replicas: 3 });
     const { metadata } = await cluster.healthy(CREATION_TIMEOUT_MS);
     for (const kind of ['statefulset', 'service', 'configmap', 'serviceaccount', 'networkpolicy', 'pdb']) {
       const owned = (await namespace.list<Owned>(kind, 'paxoskv.dev/cluster=demo')).map(

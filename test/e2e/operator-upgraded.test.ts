@@ -10,7 +10,7 @@ import { Cluster } from './testing/cluster.ts';
 import { installCluster } from './testing/cluster-chart.ts';
 import type { Namespace } from './testing/kube.ts';
 import { PRESENT } from './testing/operator.ts';
-import { CREATION_TIMEOUT_MS, SMALL_SPEC, story, type World } from './testing/story.ts';
+import { CREATION_TIMEOUT_MS, SMALL_DEFAULTS, story, type World } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 const OBSERVED_MS = 60_000;
@@ -41,13 +41,13 @@ async function upgrade(world: World): Promise<void> {
   const cluster = new Cluster(world.namespace, 'demo');
   installCluster(
     cluster,
-    { ...SMALL_SPEC, image: images.node },
+    { ...SMALL_DEFAULTS, image: images.node },
     path.join(directory, 'charts', 'paxoskv-cluster'),
   );
   await cluster.healthy(CREATION_TIMEOUT_MS);
   // Since 0.7.0, its replicas must be told that they have no password.
   const open = new Cluster(world.namespace, 'open');
-  await open.apply({ ...SMALL_SPEC, replicas: 1, image: images.node, auth: { enabled: false } });
+  await open.apply({ ...SMALL_DEFAULTS, replicas: 1, image: images.node, auth: { enabled: false } });
   await open.healthy(CREATION_TIMEOUT_MS);
   const livesOfOpen = await livesOf(open);
   const load = await world.load(cluster);

@@ -30,7 +30,7 @@ story('a restored copy never reaches its original, and one command makes it inde
   await createArchiveClaim(home);
   const original = await world.createCluster(3, {
     backup: BACKUP,
-    gateway: { bind: true },
+    gateway: {},
     users: [{ name: 'shop', rules: '+@all ~*' }],
   });
   const { password } = await home.secret('demo-service-binding');
@@ -102,7 +102,7 @@ story('a restored copy never reaches its original, and one command makes it inde
 
 story('the shards of a copy join each other, and not those of the original', async (world) => {
   await createArchiveClaim(world.namespace);
-  const original = await world.createCluster(1, { shards: 2, gateway: { bind: true }, backup: BACKUP });
+  const original = await world.createCluster(1, { shards: 2, gateway: {}, backup: BACKUP });
   await shardsReady(world, original, 2);
   await fill(original, 'original');
 

@@ -10,7 +10,7 @@ import { PREVIOUS_RELEASE as release } from '../testing/releases.ts';
 import { fromGatewayBinding, startApplication } from './testing/application.ts';
 import { Cluster } from './testing/cluster.ts';
 import { installCluster, rollBackCluster } from './testing/cluster-chart.ts';
-import { CREATION_TIMEOUT_MS, SMALL_SPEC, story } from './testing/story.ts';
+import { CREATION_TIMEOUT_MS, SMALL_DEFAULTS, story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
 const ROLLED_MS = 240_000;
@@ -23,7 +23,7 @@ story(`helm rollback returns to ${release.name} under load, until the upgrade is
   const cluster = new Cluster(world.namespace, 'demo');
   installCluster(
     cluster,
-    { ...SMALL_SPEC, image: earlier, gateway: { lingerSeconds: 0 } },
+    { ...SMALL_DEFAULTS, image: earlier, gateway: { lingerSeconds: 0 } },
     path.join(directory, 'charts', 'paxoskv-cluster'),
   );
   await cluster.healthy(CREATION_TIMEOUT_MS);

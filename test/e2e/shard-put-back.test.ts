@@ -7,7 +7,7 @@ import { fromGatewayBinding, startApplication } from './testing/application.ts';
 import { Cluster, inPod } from './testing/cluster.ts';
 import type { Pod } from './testing/kube.ts';
 import { assertFilled, fill, shardsReady, SPLIT_MS } from './testing/shards.ts';
-import { SMALL_SPEC, story, type World } from './testing/story.ts';
+import { SMALL_SPEC, story, type World, UNBOUND } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 /** The hash tags of the two shards. */
@@ -72,7 +72,7 @@ story('one shard is restored or recovered while the other serves', async (world)
   const backup = { destination: { volume: { claimName: 'backups' } } };
   // The archivers of all shards share one volume, so everything runs on one node.
   const scheduling = { nodeSelector: { 'kubernetes.io/hostname': await someNode(world) } };
-  await demo.apply({ ...SMALL_SPEC, replicas: 3, shards: 2, backup, scheduling, gateway: {} });
+  await demo.apply({ ...SMALL_SPEC, replicas: 3, shards: 2, backup, scheduling, gateway: UNBOUND });
   await shardsReady(world, demo, 2);
   const gateways = async (): Promise<string[]> =>
     (await demo.gatewaysReady(SPLIT_MS)).map(({ metadata }) => metadata.uid);

@@ -9,7 +9,7 @@ import {
   SPLIT_MS,
   startShardedApplication,
 } from './testing/shards.ts';
-import { SMALL_SPEC, story } from './testing/story.ts';
+import { SMALL_SPEC, story, UNBOUND } from './testing/story.ts';
 import { untilTrue } from './testing/waiting.ts';
 
 story(
@@ -19,7 +19,7 @@ story(
     const cluster = new Cluster(namespace, 'demo');
     const networkPolicy = { clients: [{ podSelector: { matchLabels: { 'paxoskv.dev/e2e': 'client' } } }] };
     const spec = { ...SMALL_SPEC, replicas: 1, shards: 2, tls: { managed: true }, networkPolicy };
-    await cluster.apply({ ...spec, gateway: {} });
+    await cluster.apply({ ...spec, gateway: UNBOUND });
     await shardsReady(world, cluster, 2);
     await assert.rejects(cluster.patch({ shards: 3 }), /must be a multiple of its previous value/);
     const { members = [] } = (await cluster.read()).status?.shards ?? {};

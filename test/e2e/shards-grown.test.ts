@@ -12,7 +12,7 @@ import {
   startShardedApplication,
 } from './testing/shards.ts';
 import { startSidekiq } from './testing/sidekiq.ts';
-import { story } from './testing/story.ts';
+import { story, UNBOUND } from './testing/story.ts';
 
 story(
   'a cluster of release 0.6.0 grows to four shards with TLS, while Sidekiq uses database 1',
@@ -29,7 +29,10 @@ story(
     });
     await fill(cluster, 'from 0.6.0');
     // A shard with a single replica has no quorum while its pod restarts.
-    await cluster.patch({ image: NODE_IMAGE, gateway: THOROUGH ? {} : { quorumTimeoutSeconds: 300 } });
+    await cluster.patch({
+      image: NODE_IMAGE,
+      gateway: { ...UNBOUND, ...(!THOROUGH && { quorumTimeoutSeconds: 300 }) },
+    });
     await cluster.healthy(SPLIT_MS);
     const podIds = async (): Promise<string[]> => (await cluster.pods()).map(({ metadata }) => metadata.uid);
     const pods = await podIds();

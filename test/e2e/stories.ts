@@ -63,6 +63,7 @@ export const STORIES: readonly Story[] = [
   { name: 'operator-on-one-node', labels: [] },
   { name: 'operator-uninstalled', labels: [] },
   { name: 'operator-upgraded', labels: [], images: ['last release'] },
+  { name: 'defaults', labels: [], images: ['last release'] },
   { name: 'rolled-back', labels: [], images: ['last release'] },
   { name: 'cold-upgrade', labels: [], images: ['earlier releases'] },
   { name: 'openshift', labels: [] },

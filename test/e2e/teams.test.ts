@@ -23,7 +23,7 @@ story('every binding has one password that works, also during a rotation', async
     '--from-literal=mail=mail-1',
   );
   const cluster = await world.createCluster(3, {
-    gateway: { bind: true },
+    gateway: {},
     auth: { secretName: 'vault', secretKey: 'admin', previousPasswordSeconds: PREVIOUS_SECONDS },
     users: [
       {

@@ -58,12 +58,7 @@ describe("the cluster's chart as a dependency", { skip: helmMissing() ?? false }
   it('creates the same spec as on its own, under a name that the application can look up', () => {
     const objects = objectsOf({});
     assert.equal(clusterIn(objects).metadata.name, 'shop-kv');
-    assert.deepEqual(
-      clusterIn(objects)['spec'],
-      clusterIn(
-        rendered('paxoskv-cluster', { gateway: { bind: true }, resources: { limits: { memory: '1Gi' } } }),
-      )['spec'],
-    );
+    assert.deepEqual(clusterIn(objects)['spec'], clusterIn(rendered('paxoskv-cluster', {}))['spec']);
     assert.doesNotMatch(JSON.stringify(clusterIn(objects)['spec']), /nameSuffix|useGlobal|"global"/);
     assert.deepEqual(objects.find(({ kind }) => kind === 'Application')?.['env'], [
       { name: 'REDIS_URL', valueFrom: { secretKeyRef: { name: 'shop-kv-service-binding', key: 'uri' } } },
@@ -119,7 +114,7 @@ describe("the cluster's chart as a dependency", { skip: helmMissing() ?? false }
   });
 
   it('takes a pinned image of the gateways from the global registry, too', () => {
-    const kv = { gateway: { image: 'ghcr.io/owner/node:1' } };
+    const kv = { gateway: { bind: true, image: 'ghcr.io/owner/node:1' } };
     const { spec } = clusterIn(objectsOf({ global: { imageRegistry: 'mirror' }, kv }));
     const { bind, image } = (spec as { gateway: Record<string, unknown> }).gateway;
     assert.deepEqual([bind, image], [true, 'mirror/owner/node:1']);

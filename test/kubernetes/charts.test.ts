@@ -251,6 +251,27 @@ describe('the charts, made by Helm', { skip: helmMissing() ?? false }, () => {
     });
   }
 
+  it('lets the memory request follow the limit, and adds no limit to a request', () => {
+    for (const [resources, expected] of [
+      [{ limits: { memory: '8Gi' } }, { requests: { cpu: '100m' }, limits: { memory: '8Gi' } }],
+      [{ requests: { memory: '2Gi' } }, { requests: { cpu: '100m', memory: '2Gi' } }],
+      [{ requests: { cpu: '1' } }, { requests: { cpu: '1' }, limits: { memory: '1Gi' } }],
+    ]) {
+      const cluster = rendered('paxoskv-cluster', { resources }).find(({ kind }) => kind === 'PaxosCluster');
+      assert.deepEqual((cluster?.['spec'] as { resources?: object } | undefined)?.resources, expected);
+    }
+  });
+
+  it('tests a cluster through its gateways if applications use them', () => {
+    assert.match(podOf({}), /"here-gateway\./);
+    for (const values of [
+      { gateway: { enabled: false } },
+      { gateway: { bind: false } },
+      { tls: { secretName: 'bought' } },
+    ])
+      assert.doesNotMatch(podOf(values), /here-gateway/);
+  });
+
   it('tests a cluster with the password and the certificates that it has', () => {
     assert.match(podOf({}), /"secretKeyRef":{"name":"here-auth"/);
     assert.match(podOf({ auth: { secretName: 'given' } }), /"secretKeyRef":{"name":"given"/);

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import net from 'node:net';
 import tls from 'node:tls';
 
-// In a sharded cluster, only the cluster port serves database 0.
+// In a sharded cluster, only the cluster port of a replica serves database 0.
 const PORT = process.env.SHARDED === undefined ? 6379 : 5379;
 const DEADLINE_MS = 120_000;
 const TRY_MS = 5_000;

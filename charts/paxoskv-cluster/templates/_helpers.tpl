@@ -52,6 +52,25 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- toJson $given }}
 {{- end }}
 
+{{- /* The existing PaxosCluster as JSON. It is empty for a new one, and with `helm template`. */}}
+{{- define "paxoskv-cluster.live" -}}
+{{- if .Capabilities.APIVersions.Has "paxoskv.dev/v1alpha1" }}
+{{- lookup "paxoskv.dev/v1alpha1" "PaxosCluster" .Release.Namespace (include "paxoskv-cluster.name" .) | toJson }}
+{{- else }}
+{{- toJson dict }}
+{{- end }}
+{{- end }}
+
+{{- /* "true" if the Secrets of the cluster lead to its gateways, as the operator decides it, or else empty. */}}
+{{- define "paxoskv-cluster.isBound" -}}
+{{- $gateway := include "paxoskv-cluster.given" (.Values.gateway | default dict) | fromJson }}
+{{- $tls := .Values.tls | default dict }}
+{{- $status := include "paxoskv-cluster.live" . | fromJson | dig "status" dict }}
+{{- $canStart := or $gateway (not (or $tls.secretName $tls.clientAuthoritySecretName)) }}
+{{- $byDefault := or (dig "gateway" "bound" false $status) (and (not $status.clusterId) $canStart) }}
+{{- if and (dig "enabled" true $gateway) (dig "bind" $byDefault $gateway) }}true{{ end }}
+{{- end }}
+
 {{- /* The name of the password Secret, or empty if authentication is disabled. */}}
 {{- define "paxoskv-cluster.authSecretName" -}}
 {{- if .Values.auth.enabled }}

@@ -3,6 +3,7 @@
 {{- range $field, $value := include "paxoskv-cluster.imageFields" . | fromJson }}
 {{- $_ := set $spec $field $value }}
 {{- end }}
+{{- $_ := set $spec "resources" (include "paxoskv-cluster.resources" . | fromJson) }}
 apiVersion: paxoskv.dev/v1alpha1
 kind: PaxosCluster
 metadata:

@@ -2047,7 +2047,7 @@ PaxosKVClusterNotScraped: |
   kubectl get prometheus -A -o jsonpath='{range .items[*]}{.metadata.namespace}/{.metadata.name} {.spec.serviceMonitorSelector} {.spec.serviceMonitorNamespaceSelector} {.spec.podMonitorSelector} {.spec.podMonitorNamespaceSelector}{"\n"}{end}'
   ```
 
-  - If there is no monitor, check the conditions of the `PaxosCluster`. `MonitoringReady` is False if the
+  - If there is no monitor, check the conditions of the `PaxosCluster`. `MonitorMissing` means that the
     monitor's CRD is not installed. The reason `ApplyRefused` means that the API server rejected the monitor.
     The operator does not create a monitor while `spec.paused` is set.
   - If Prometheus selects the monitor, its *Targets* page shows why the scrapes fail. A timeout indicates a
@@ -2375,8 +2375,8 @@ PaxosKVGatewaysNotReady: |
 
   ## Meaning
 
-  The cluster has `spec.gateway`, but a selected node has no ready [gateway](docs/kubernetes/gateways.md), or the
-  gateways do not have the current settings.
+  A selected node has no ready [gateway](docs/kubernetes/gateways.md), the gateways do not have the current
+  settings, or the Secrets of an existing cluster cannot be changed to lead to them.
 
   ## Impact
 
@@ -2400,6 +2400,9 @@ PaxosKVGatewaysNotReady: |
     the requests in `spec.gateway.resources`.
   - *The reason is `GatewaysMisscheduled`:* a node was tainted after it got its gateway. Add the taint to
     `spec.gateway.tolerations`, or move the applications and then delete that gateway's pod.
+  - *`GatewaysNotBound`:* applications still connect to the replicas, and the message says why. If the gateways
+    serve all of your applications, set `spec.gateway.bind` to true, and otherwise to false.
+  - *The platform cannot run gateways:* set `spec.gateway.enabled` to false.
 PaxosKVStandbyStopped: |
   # PaxosKVStandbyStopped
 

@@ -267,7 +267,7 @@ spec:
                       whenDeleted: Retain
                       whenScaled: Delete
                 resources:
-                  description: Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node.
+                  description: Resource requests and limits of each replica. The memory request defaults to the limit, which should be at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node.
                   type: object
                   properties:
                     requests:
@@ -345,7 +345,8 @@ spec:
                   default:
                     requests:
                       cpu: 100m
-                      memory: 256Mi
+                    limits:
+                      memory: 1Gi
                 scheduling:
                   description: Controls which nodes the pods run on.
                   type: object
@@ -1694,11 +1695,14 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                 gateway:
-                  description: Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail.
+                  description: The gateways, which run on each node by default, behind the Service <name>-gateway. Through them, commands run exactly once even if replicas fail.
                   type: object
                   properties:
+                    enabled:
+                      description: If false, the cluster has no gateways, and its Secrets lead to the replicas. The default is true. A cluster from before release 0.7.0 without spec.gateway gets gateways with its next image.
+                      type: boolean
                     bind:
-                      description: If true, the host and uri in all Secrets of the cluster lead to the gateway, and the cluster becomes Ready only when its gateways are. Unless tolerations is set, gateways then tolerate all taints.
+                      description: Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints.
                       type: boolean
                     image:
                       description: The image of the gateways. The default is spec.image. If it is set, a new image of the replicas closes no connection.
@@ -4481,10 +4485,10 @@ spec:
                   message: 'must not be reachable from outside Kubernetes without spec.tls, since passwords and data would travel in plaintext: enable TLS, or set gateway.externalService.allowWithoutTls to true if the network is trusted'
                   fieldPath: .gateway.externalService
                   optionalOldSelf: true
-                - rule: '!has(self.gateway) || !has(self.tls) || !has(self.tls.secretName) || has(self.gateway.tlsSecretName)'
+                - rule: '!has(self.gateway) || (has(self.gateway.enabled) && !self.gateway.enabled) || !has(self.tls) || !has(self.tls.secretName) || has(self.gateway.tlsSecretName)'
                   message: must be set together with tls.secretName, because gateways do not get the key of the replicas
                   fieldPath: .gateway.tlsSecretName
-                - rule: '!has(self.gateway) || !has(self.tls) || !has(self.tls.clientAuthoritySecretName) || has(self.gateway.clientCertificateSecretName)'
+                - rule: '!has(self.gateway) || (has(self.gateway.enabled) && !self.gateway.enabled) || !has(self.tls) || !has(self.tls.clientAuthoritySecretName) || has(self.gateway.clientCertificateSecretName)'
                   message: must be set together with tls.clientAuthoritySecretName, because gateways are clients of the replicas
                   fieldPath: .gateway.clientCertificateSecretName
                 - rule: has(self.tls) || !has(self.standby) || !(has(self.standby.access) || (has(self.standby.source) && has(self.standby.source.endpoints)))
@@ -4526,7 +4530,8 @@ spec:
                 resources:
                   requests:
                     cpu: 100m
-                    memory: 256Mi
+                  limits:
+                    memory: 1Gi
                 scheduling: {}
                 updateStrategy:
                   type: LeaderLast
@@ -4807,6 +4812,9 @@ spec:
                 replacesByDefault:
                   description: Whether spec.replacement.automatic defaults to true for this cluster.
                   type: boolean
+                gatewaysByDefault:
+                  description: Whether the cluster has gateways by default. A cluster from before release 0.7.0 does from its next image on.
+                  type: boolean
                 replicas:
                   description: The number of pods.
                   type: integer
@@ -5074,7 +5082,7 @@ spec:
                       format: date-time
                       maxLength: 40
                 gateway:
-                  description: The gateways, if the spec requests them.
+                  description: The gateways, if the cluster has them.
                   type: object
                   required:
                     - nodes
@@ -5144,8 +5152,11 @@ spec:
                             description: A human-readable message.
                             type: string
                             maxLength: 1024
+                    bound:
+                      description: True if the Secrets of the cluster lead to the gateways.
+                      type: boolean
                     started:
-                      description: With spec.gateway.bind, true once all gateways have been ready. Until then, the cluster is not Ready.
+                      description: If the gateways are bound, true once all of them have been ready. Until then, the cluster is not Ready.
                       type: boolean
                 backup:
                   description: The archive, as the archiver last reported it.

@@ -43,7 +43,7 @@ export const RESTORE: Command = {
   operands: [CLUSTER_NAME],
   summary: 'Create a cluster from an archive or a backup file',
   notes:
-    'NAME is the name of the new cluster. It copies the settings of --from or --from-manifest, except spec.backup, the Service settings, and spec.gateway without bind. Its data comes from the archive of the original cluster, or from --file. The shards of a cluster are read from FILE.shard-0, FILE.shard-1 and so on.',
+    'NAME is the name of the new cluster. It copies the settings of --from or --from-manifest, except spec.backup and the Service settings. Its data comes from the archive of the original cluster, or from --file. The shards of a cluster are read from FILE.shard-0, FILE.shard-1 and so on.',
   examples: [
     'copy --from demo --time 2026-03-01T14:30:00Z',
     'demo --from-manifest demo.yaml',

@@ -3,6 +3,7 @@ import { EXIT } from '../../../node/lib/cli/exit-code.ts';
 import { CommandFailure } from '../../../node/lib/cli/failure.ts';
 import { tableOf } from '../../../node/lib/cli/output.ts';
 import { lagText, ROLE_NAMES } from '../../src/resource/status/standby.ts';
+import { isUnrequested } from '../../src/resource/status/conditions.ts';
 import { conditionOf } from '../cluster.ts';
 import { CLUSTER_NAME, type Command } from '../command.ts';
 import { asFailure } from '../kubectl.ts';
@@ -53,7 +54,9 @@ async function rowOf(site: Site): Promise<Row> {
   if (status instanceof CommandFailure)
     return { ...known, role: null, follows: null, lagMs: null, problem: status.message };
   const condition = conditionOf(site.cluster, 'StandbyReady');
-  const problem = status.problem?.detail ?? (condition?.status === 'False' ? condition.message : undefined);
+  const problem =
+    status.problem?.detail ??
+    (condition?.status === 'False' && !isUnrequested(condition) ? condition.message : undefined);
   return {
     ...known,
     role: ROLE_NAMES[status.role],

@@ -55,6 +55,15 @@ test('an archiver that reports a failure is up, and one that should not run is n
   assert.deepEqual(found, [true, false, false, undefined, undefined]);
 });
 
+test('a protection that the spec does not ask for counts as unknown, so that no alert fires', () => {
+  const conditions = ['GatewaysReady', 'Hibernated'].map((type) => ({
+    ...condition(type, 'False'),
+    reason: 'NotAskedFor',
+  }));
+  const found = clusterSummary(resource({ status: { conditions } })).conditions;
+  assert.deepEqual([found.GatewaysReady, found.Hibernated], [undefined, false]);
+});
+
 test('the problem of another shard does not count for shard 0', () => {
   const conditions = [
     { ...condition('Available', 'False'), reason: 'ShardUnavailable' },

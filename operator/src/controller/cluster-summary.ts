@@ -4,6 +4,7 @@ import {
   CONDITION_TYPES,
   type ConditionType,
   isShardReason,
+  isUnrequested,
   normalStatus,
   NOT_PRIMARY,
 } from '../resource/status/conditions.ts';
@@ -41,8 +42,10 @@ export function clusterSummary(resource: LooseObject): ClusterSummary {
   const parsed = parsePaxosCluster(resource);
   // The status is useful even if the spec is invalid.
   const status = (resource['status'] ?? {}) as PaxosClusterStatus;
-  // A standby is not meant to be writable, so it must not fire the alert for refused writes.
-  const applicable = (status.conditions ?? []).filter(({ reason }) => reason !== NOT_PRIMARY);
+  // No alert must fire because a standby refuses writes, or because the spec does without a protection.
+  const applicable = (status.conditions ?? []).filter(
+    (each) => each.reason !== NOT_PRIMARY && !isUnrequested(each),
+  );
   // Each shard has its own series, so an alert fires once, and names the shard that has the problem.
   const statuses = new Map(
     applicable.map((each) => [each.type, isShardReason(each.reason) ? normalStatus(each.type) : each.status]),

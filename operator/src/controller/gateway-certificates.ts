@@ -4,6 +4,7 @@ import { gatewayCertificateName } from '../desired/gateway/gateway-tls.ts';
 import { gatewayName, managedCertificateName, peerServiceName, serviceHost } from '../desired/names.ts';
 import { whyUnusableForGateway } from '../pki/certificates.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { GATEWAY_RULES } from '../resource/spec/gateway.ts';
 import type { ManagedCertificates } from './managed-certificates.ts';
 import type { NamedSecrets } from './named-secrets.ts';
 import { lackingText, type SecretData } from './secret-data.ts';
@@ -24,6 +25,11 @@ export async function gatewayCertificates(
 ): Promise<GatewayCertificates> {
   const { metadata, spec, tls } = cluster;
   if (spec.gateway === undefined || tls.pods === undefined) return {};
+  const unmet = GATEWAY_RULES.find((rule) => !rule.holds(spec));
+  if (unmet !== undefined)
+    return {
+      fault: `spec.${unmet.field} ${unmet.must}. To do without gateways, set spec.gateway.enabled to false`,
+    };
   const { name, namespace } = metadata;
   const peerDomain = serviceHost(peerServiceName(name), namespace);
   const faultOf = (

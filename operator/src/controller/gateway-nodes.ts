@@ -61,23 +61,29 @@ export function examineNodes(facts: GatewayFacts): NodeFindings {
   };
 }
 
-function selectedNodes({ daemonSet, pods, nodes, nowMs }: GatewayFacts): SelectedNode[] {
+export function isSelected(daemonSet: LooseObject, node: KnownNode): boolean {
+  return mayRunOn(podOf(daemonSet), {
+    ...node,
+    taints: node.taints.filter(({ effect }) => effect !== 'PreferNoSchedule'),
+  });
+}
+
+function podOf(daemonSet: LooseObject): Partial<SchedulablePod> {
   const template = templateSpec(daemonSet) as Partial<SchedulablePod>;
-  const tolerations = [...(template.tolerations ?? []), ...BUILT_IN_TOLERATIONS];
+  return { ...template, tolerations: [...(template.tolerations ?? []), ...BUILT_IN_TOLERATIONS] };
+}
+
+function selectedNodes({ daemonSet, pods, nodes, nowMs }: GatewayFacts): SelectedNode[] {
   const byNode = Map.groupBy(
     pods.toSorted((one, other) => createdMs(one) - createdMs(other)),
     nodeOf,
   );
   if (nodes !== undefined) {
-    const isSelected = (node: KnownNode): boolean =>
-      mayRunOn(
-        { ...template, tolerations },
-        { ...node, taints: node.taints.filter(({ effect }) => effect !== 'PreferNoSchedule') },
-      );
     return nodes
-      .filter(isSelected)
+      .filter((node) => isSelected(daemonSet, node))
       .map(({ name, readySinceMs }) => ({ name, upSinceMs: readySinceMs, pods: byNode.get(name) ?? [] }));
   }
+  const { tolerations = [] } = podOf(daemonSet);
   const selectsDownNodes = mayRunOn({ tolerations }, { name: '', labels: {}, taints: [UNREACHABLE] });
   return [...byNode]
     .map(([name, own]) => ({

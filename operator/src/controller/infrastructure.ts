@@ -16,6 +16,7 @@ import type {
   ReclaimableVolume,
   RecordedStatus,
 } from '../plan/observed.ts';
+import { isUnrequested } from '../resource/status/conditions.ts';
 
 /** The reclaim policy that a volume had before the operator retained it. */
 const ORIGINAL_POLICY_ANNOTATION = 'paxoskv.dev/original-reclaim-policy';
@@ -71,7 +72,9 @@ export class Infrastructure {
       members.some(
         ({ id, ready, unreachableSinceMs }) => id === request || !ready || unreachableSinceMs !== undefined,
       ) ||
-      conditions.some(({ type, status }) => type === 'MembersSpread' && status === 'False');
+      conditions.some(
+        (each) => each.type === 'MembersSpread' && each.status === 'False' && !isUnrequested(each),
+      );
     const oldestMs = this.#clockMs() - (isUrgent ? REFRESH_MS.urgent : REFRESH_MS.healthy);
     if (this.#forbiddenAtMs > oldestMs) return { forbidden: true };
     try {
@@ -101,6 +104,11 @@ export class Infrastructure {
   async recentNodes(): Promise<readonly KnownNode[] | undefined> {
     const read = this.#nodes(this.#clockMs() - REFRESH_MS.urgent).catch(() => undefined);
     return await Promise.race([read, pause(READ_MS_MAX, undefined, { ref: false })]);
+  }
+
+  /** Whether `observe` has been denied, and does not try again yet. */
+  get isForbidden(): boolean {
+    return this.#forbiddenAtMs > this.#clockMs() - REFRESH_MS.healthy;
   }
 
   /** Writes both policies at once. After a denial, the next observations report the missing permission. */

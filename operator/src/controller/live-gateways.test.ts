@@ -13,10 +13,10 @@ import {
 } from '../kube/builtin-kinds.ts';
 import { type LooseObject, OWNED_KINDS } from './cluster-objects.ts';
 import { ControlledCluster } from './testing/controlled-cluster.ts';
+import { GATEWAY, reports, schedule } from './testing/gateway-rollout.ts';
 
 const DEMO = { namespace: 'shop', name: 'demo' };
 const EXCLUDED = 'velero.io/exclude-from-backup';
-const GATEWAY = { namespace: 'shop', name: 'demo-gateway' };
 
 async function running(
   t: TestContext,
@@ -27,33 +27,6 @@ async function running(
   await cluster.start({ replicas: 1, ...more });
   await cluster.settled();
   return cluster;
-}
-
-async function reports(cluster: ControlledCluster, expected: RegExp): Promise<void> {
-  const text = (): string => {
-    const { status, reason, message } = cluster.condition('GatewaysReady') ?? {};
-    return `${status} ${reason}: ${message}`;
-  };
-  await eventually(
-    () => `${expected} matches ${text()}`,
-    () => expected.test(text()),
-  );
-}
-
-/** Does the work of the DaemonSet controller. */
-async function schedule(
-  { server }: ControlledCluster,
-  nodes: number,
-  ready: number,
-  updated: number,
-): Promise<void> {
-  const { metadata } = await eventually('the DaemonSet exists', () => server.find(DAEMON_SET, GATEWAY));
-  server.setStatus(DAEMON_SET, GATEWAY, {
-    observedGeneration: metadata.generation,
-    desiredNumberScheduled: nodes,
-    numberReady: ready,
-    updatedNumberScheduled: updated,
-  });
 }
 
 function objectsOf({ server }: ControlledCluster): string[] {
@@ -74,7 +47,7 @@ suite('gateways', { concurrency: true }, () => {
       cluster.secret('demo-tls-server'),
     ];
     const [before, count] = [ofReplicas(), objectsOf(cluster).length];
-    await cluster.patch({ gateway: {} });
+    await cluster.patch({ gateway: { enabled: true, bind: false } });
     await schedule(cluster, 0, 0, 0);
     await reports(cluster, /^False NoGatewayNodes/);
     await schedule(cluster, 3, 2, 3);
@@ -91,20 +64,20 @@ suite('gateways', { concurrency: true }, () => {
     await reports(cluster, /^False GatewaysUpdating/);
     await schedule(cluster, 3, 3, 1);
     await reports(cluster, /^False GatewaysUpdating: 1 of 3/);
-    await cluster.patch({ gateway: null });
+    await cluster.patch({ gateway: { enabled: false } });
     await eventually(
       () => `no gateway is in ${objectsOf(cluster).join()}`,
       () => objectsOf(cluster).length === count,
     );
     await eventually('the replicas admit no gateways', () => !areAdmitted(cluster));
-    await reports(cluster, /^True NotAskedFor/);
+    await reports(cluster, /^False NotAskedFor: .* spec.gateway.enabled is false$/);
     assert.deepEqual(ofReplicas(), before);
   });
 
-  test('hold up only the first Ready of a bound cluster, whose Secrets all lead to them', async (t) => {
+  test('hold up only the first Ready of a new cluster, whose Secrets all lead to them', async (t) => {
     const cluster = new ControlledCluster();
     t.after(() => cluster.stop());
-    await cluster.start({ replicas: 1, gateway: { bind: true } });
+    await cluster.start({ replicas: 1, gateway: undefined });
     await schedule(cluster, 3, 2, 3);
     await eventually(
       'Ready names the gateways',
@@ -121,7 +94,7 @@ suite('gateways', { concurrency: true }, () => {
   });
 
   test('of an earlier release are labelled in place, and use their own namespace with the next image', async (t) => {
-    const cluster = await running(t, undefined, { gateway: {} });
+    const cluster = await running(t, undefined, { gateway: { bind: false } });
     const { server } = cluster;
     const template = (): string => JSON.stringify((server.get(DAEMON_SET, GATEWAY) as LooseObject)['spec']);
     await schedule(cluster, 1, 1, 1);
@@ -154,7 +127,7 @@ suite('gateways', { concurrency: true }, () => {
 
   test('stop during hibernation', async (t) => {
     const cluster = await running(t);
-    await cluster.patch({ gateway: {} });
+    await cluster.patch({ gateway: { enabled: true, bind: false } });
     await schedule(cluster, 1, 1, 1);
     await cluster.patch({ hibernated: true });
     await reports(cluster, /^Unknown Hibernated/);
@@ -166,7 +139,7 @@ suite('gateways', { concurrency: true }, () => {
   });
 
   test('are not ready while one runs on a node that was tainted later, unless that node is down', async (t) => {
-    const cluster = await running(t, undefined, { gateway: {} });
+    const cluster = await running(t, undefined, { gateway: { bind: false } });
     await schedule(cluster, 2, 2, 2);
     const podLabels = { 'paxoskv.dev/gateway-of': 'demo', 'app.kubernetes.io/component': 'gateway' };
     const setReady = (name: string, status: string) =>
@@ -197,14 +170,17 @@ suite('gateways', { concurrency: true }, () => {
       })),
     });
     await cluster.whileOperatorIsDown(() => undefined);
-    await reports(cluster, /^True Serving: every selected node has a ready gateway$/);
+    await reports(
+      cluster,
+      /^True Serving: every selected node has a ready gateway, but only the Secret demo-gateway-binding leads to them$/,
+    );
   });
 
   test('serve, with a warning, if the operator may not read EndpointSlices', async (t) => {
     const cluster = new ControlledCluster();
     const forbidden = new Refused(403, 'Forbidden', 'endpointslices is forbidden');
     cluster.server.fail(1_000, forbidden, ({ path }) => path.includes('/endpointslices'));
-    await running(t, cluster, { gateway: {} });
+    await running(t, cluster, { gateway: { bind: false } });
     await schedule(cluster, 1, 1, 1);
     await reports(cluster, /^True Serving: .* hang.*rbac.refuseWithoutGateway=true/);
   });
@@ -216,14 +192,14 @@ suite('gateways', { concurrency: true }, () => {
       kind: 'NetworkPolicy',
       metadata: GATEWAY,
     });
-    await cluster.patch({ gateway: {} });
+    await cluster.patch({ gateway: { enabled: true, bind: false } });
     await cluster.event('ApplyRefused', /^NetworkPolicy demo-gateway/);
     assert.ok(!areAdmitted(cluster));
     assert.equal(cluster.server.find(DAEMON_SET, GATEWAY), undefined);
   });
 
   test("do not start with the replicas' certificate", async (t) => {
-    const gateway = { tlsSecretName: 'demo-tls-server' };
+    const gateway = { bind: false, tlsSecretName: 'demo-tls-server' };
     const cluster = await running(t, undefined, { tls: { managed: true }, gateway });
     await reports(cluster, /^False GatewayCertificateUnusable: .* could pose as a replica/);
     assert.equal(cluster.server.find(DAEMON_SET, GATEWAY), undefined);

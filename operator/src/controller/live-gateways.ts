@@ -9,11 +9,11 @@ import type { TlsObstacle } from '../desired/tls-transition.ts';
 import { DAEMON_SET, NETWORK_POLICY, SECRET } from '../kube/builtin-kinds.ts';
 import type { Observed, ObservedGateways } from '../plan/observed.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
+import { bindingObstacle, type BindingSources } from './binding-obstacle.ts';
 import { type CachedObjects, type LooseObject, PAXOS_CLUSTER } from './cluster-objects.ts';
 import type { GatewayCertificates } from './gateway-certificates.ts';
 import { examineNodes, type NodeFindings } from './gateway-nodes.ts';
 import type { GatewayPods } from './gateway-pods.ts';
-import type { Infrastructure } from './infrastructure.ts';
 import type { PodRejections } from './pod-rejections.ts';
 import { templateSpec } from './pod-specs.ts';
 import { isReady } from './read-objects.ts';
@@ -38,12 +38,15 @@ const NO_REPLICAS: Obstacle = {
   message: 'the gateways start when the replicas respond',
 };
 
-export interface GatewaySources {
+const ROLLING_REPLICAS: Obstacle = {
+  ...NO_REPLICAS,
+  message: 'the gateways start when all replicas are ready and have the current settings',
+};
+
+export interface GatewaySources extends BindingSources {
   readonly gatewayPods: GatewayPods;
   readonly podRejections: PodRejections;
-  readonly infrastructure: Pick<Infrastructure, 'recentNodes'>;
   readonly clockMs: () => number;
-  readonly cached: CachedObjects;
   readonly refusingSlices: Pick<RefusingSliceController, 'isForbidden' | 'countServedNodes'>;
 }
 
@@ -60,6 +63,7 @@ export async function observeGateways(
   const policy = cached.find(NETWORK_POLICY, { namespace, name: gatewayName(rootName(cluster)) });
   const havePolicy = policy?.metadata.labels?.[CLUSTER_LABEL] === rootName(cluster);
   if (cluster.spec.gateway === undefined) return { state: { exist, havePolicy } };
+  const { bind } = cluster.spec.gateway;
   const obstacle =
     certificateObstacle(fault) ??
     // Gateways that exist can be changed during an outage, too.
@@ -81,7 +85,9 @@ export async function observeGateways(
       mayRefuse: !refusingSlices.isForbidden,
       obstacle,
       rejection,
-      areBound: cluster.spec.gateway.bind === true,
+      areBound: bind === true,
+      pendingBinding:
+        bind === undefined ? { obstacle: await bindingObstacle(sources, cluster, daemonSet) } : undefined,
     },
     state: {
       exist,
@@ -210,7 +216,12 @@ function certificateObstacle(fault: string | undefined): Obstacle {
   return { status: 'False', reason: 'GatewayCertificateUnusable', message };
 }
 
-function replicasObstacle({ status: { clusterId } }: PaxosCluster, reports: Observed['reports']): Obstacle {
-  const isServing = reports.values().some(({ cluster, ready }) => ready && cluster === clusterId);
-  return isServing ? undefined : NO_REPLICAS;
+function replicasObstacle({ spec, status }: PaxosCluster, reports: Observed['reports']): Obstacle {
+  const isServing = reports.values().some(({ cluster, ready }) => ready && cluster === status.clusterId);
+  if (!isServing) return NO_REPLICAS;
+  // Under a ResourceQuota, a gateway could take the place of a replica that is restarting.
+  const isRolling = status.conditions?.some(
+    ({ type, status: is }) => (type === 'MembersReady' || type === 'MembersUpdated') && is !== 'True',
+  );
+  return spec.gateway?.bind === undefined && isRolling === true ? ROLLING_REPLICAS : undefined;
 }

@@ -14,6 +14,7 @@ import {
   REPLACE_MEMBER_ANNOTATION,
 } from '../resource/annotations.ts';
 import { effectiveCluster } from '../resource/copied-spec.ts';
+import { withDefaultGateways } from '../resource/default-gateways.ts';
 import { parsePaxosCluster, type PaxosCluster } from '../resource/paxos-cluster.ts';
 import { restoreRequest } from '../resource/restore-request.ts';
 import { withWorkingImage } from '../resource/working-image.ts';
@@ -180,7 +181,8 @@ export class LiveReader implements ClusterReader<Observation> {
   /** Returns the latest version if its spec is valid. Otherwise, the next reconcile reports the errors. */
   #clusterOf({ resource }: ClusterObjects): Basis['cluster'] {
     const parsed = parsePaxosCluster(resource);
-    return withWorkingImage(effectiveCluster(parsed.kind === 'parsed' ? parsed.cluster : this.#cached));
+    const cluster = parsed.kind === 'parsed' ? parsed.cluster : this.#cached;
+    return withWorkingImage(withDefaultGateways(effectiveCluster(cluster)));
   }
 
   #statefulSetOf(basis: Basis): Observed['statefulSet'] {
@@ -284,6 +286,7 @@ function plannedSpec(cluster: Basis['cluster']): Observed['spec'] {
     seeds,
     isShard: spec.shardOf !== undefined,
     isSharded: isSharded(cluster),
+    asksForMonitor: spec.monitoring.monitor !== 'None',
     storageClassName: spec.storage.storageClassName,
     ignoredFields: cluster.ignoredFields ?? [],
     image: spec.image,

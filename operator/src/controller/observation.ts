@@ -11,6 +11,7 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import type { Observed } from '../plan/observed.ts';
 import type { ReplicaClient } from '../replica-client/replica-client.ts';
 import type { EffectiveCluster } from '../resource/copied-spec.ts';
+import { hasGatewaysByDefault } from '../resource/default-gateways.ts';
 import type { WithWorkingImage } from '../resource/working-image.ts';
 import type { ClusterObjects, ObjectSource } from './cluster-objects.ts';
 import type { Infrastructure } from './infrastructure.ts';
@@ -67,7 +68,7 @@ export interface Observation extends Observed {
 /** The fields that `decided` lacks get placeholders, which suits objects that do not depend on them. */
 export function desiredInput(
   dependencies: ClusterDependencies,
-  { cluster: { metadata, spec }, objects, credentials, holdsMemoryLimit }: Basis,
+  { cluster: { metadata, spec, status }, objects, credentials, holdsMemoryLimit }: Basis,
   decided: Partial<DesiredStateInput> = {},
 ): DesiredStateInput {
   const { pods, volumes } = readPodsAndVolumes(metadata.name, objects, spec.storage.size);
@@ -77,6 +78,7 @@ export function desiredInput(
     spec: holdsMemoryLimit ? withTemplateMemory(spec, objects.statefulSet) : spec,
     surplusVolumesGo: surplusVolumesGo(podCount, { pods, volumes }),
     isOpenByDefault: isOpenByDefault(spec.image, objects, pods),
+    hasGatewaysByDefault: hasGatewaysByDefault(status),
     placingFirstPods: isPlacingFirstPods(objects, dependencies.clockMs()),
     templateStorage: templateStorage(objects.statefulSet),
     operator: dependencies.operator,

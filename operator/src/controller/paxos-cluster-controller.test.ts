@@ -87,7 +87,8 @@ suite('PaxosClusterController', () => {
   };
   const create = (spec: object): void => {
     const { apiVersion, kind } = PAXOS_CLUSTER;
-    server.create(PAXOS_CLUSTER, { apiVersion, kind, metadata: NAME, spec } as never);
+    const gateway = { enabled: false };
+    server.create(PAXOS_CLUSTER, { apiVersion, kind, metadata: NAME, spec: { gateway, ...spec } } as never);
   };
   const mayGo = (): unknown =>
     (server.get(POD_DISRUPTION_BUDGET, NAME) as unknown as { spec: { maxUnavailable: unknown } }).spec

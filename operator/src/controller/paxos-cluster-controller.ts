@@ -15,6 +15,7 @@ import { type Reconciled, ReconcileLoop } from '../kube/reconcile-loop.ts';
 import type { RuntimeObserver } from '../kube/runtime-event.ts';
 import { changesOnlyMetadata } from '../plan/decision.ts';
 import { ReplicaBusy, ReplicaClient } from '../replica-client/replica-client.ts';
+import { withDefaultGateways } from '../resource/default-gateways.ts';
 import { parsePaxosCluster } from '../resource/paxos-cluster.ts';
 import { faultText } from '../resource/schema/parse.ts';
 import {
@@ -238,7 +239,7 @@ export class PaxosClusterController {
       if (parsed.kind === 'faulty') return await this.#reportErrors(resource, parsed.faults.map(faultText));
       const { metadata, spec } = parsed.cluster;
       // An operator whose clusters have no gateways does not watch the Nodes.
-      if (spec.gateway !== undefined) this.refusingSlices.start();
+      if (withDefaultGateways(parsed.cluster).spec.gateway !== undefined) this.refusingSlices.start();
       const last = this.#known.get(key);
       const known = last?.uid === metadata.uid ? last : undefined;
       const reader = new LiveReader(this.#tools, parsed.cluster, known?.transferFailures ?? 0);

@@ -104,6 +104,7 @@ suite('the permissions of the operator', () => {
     // Objects that one spec needs and the next does not. Without the Secrets, everything except pods is
     // created.
     make(SEALED, {
+      gateway: { enabled: false },
       tls: { certManager: { issuerRef: { name: 'house' } } },
       monitoring: { monitor: 'PodMonitor' },
       backup: { destination: { volume: { claimName: 'new' } } },
@@ -146,7 +147,7 @@ suite('the permissions of the operator', () => {
     server.patch(PAXOS_CLUSTER, DEMO, {
       spec: {
         image: 'good:3',
-        gateway: null,
+        gateway: { enabled: false },
         auth: { secretName: 'given' },
         monitoring: { monitor: 'None' },
         networkPolicy: { enabled: false },

@@ -7,6 +7,7 @@ import type { ClusterNetwork } from './cluster-network.ts';
 
 export interface DesiredStateInput {
   readonly metadata: Pick<PaxosCluster['metadata'], 'name' | 'namespace' | 'uid'>;
+  /** `gateway` is as `withDefaultGateways` returns it. */
   readonly spec: PaxosClusterSpec;
   /**
    * The current number of pods. It can differ from the spec, since members are added and removed one at a
@@ -58,6 +59,8 @@ export interface DesiredStateInput {
   /** Which optional kinds exist. */
   readonly served: ServedKinds;
   readonly gateways?: GatewayState;
+  /** False until a cluster of an earlier release has a new image. Its pod template must not change before. */
+  readonly hasGatewaysByDefault?: boolean;
   /** A standby needs a way to be promoted, even without `spec.standby`. */
   readonly isNotPrimary?: boolean;
   /** A copy from another namespace runs no gateway, archiver or replicator until it is detached. */

@@ -11,6 +11,15 @@ export function externalAddress(service: ServiceSettings | undefined): ExternalA
   return { redisPort: redis, clusterPort: cluster, ...service.external };
 }
 
+/** Undefined unless the spec gives the host, and the port of a NodePort Service. */
+export function externalGatewayAddress({
+  gateway,
+}: PaxosClusterSpec): Omit<ExternalAddress, 'clusterPort'> | undefined {
+  const { host, type, nodePorts } = gateway?.externalService ?? {};
+  const redisPort = type === 'NodePort' ? nodePorts?.redis : PORTS.redis;
+  return host === undefined || redisPort === undefined ? undefined : { host, redisPort };
+}
+
 /**
  * Replicas announce the first. The Service of all pods comes first, since its endpoints do not depend on the
  * operator.

@@ -174,8 +174,9 @@ test("an init container prepares the directory with the replica's volumes and no
 /** Regenerate the recording with `RECORD=1 npm test -- pod-template`, and format it with `npx oxfmt`. */
 test('podTemplate() does not change: that would restart all pods when the operator is upgraded', () => {
   const file = path.join(import.meta.dirname, 'testing/pod-template.json');
-  // The image is stored in each cluster's spec when the cluster is created.
-  const template = podTemplate(inputExample({ image: 'paxoskv/node:0.6.0' }));
+  // The image and the resources are stored in each cluster's spec when the cluster is created.
+  const resources = { requests: { cpu: '100m', memory: '256Mi' } };
+  const template = podTemplate(inputExample({ image: 'paxoskv/node:0.6.0', resources }));
   if (process.env['RECORD'] === '1') writeFileSync(file, `${JSON.stringify(template, undefined, 2)}\n`);
   assert.deepEqual(template, JSON.parse(readFileSync(file, 'utf8')), 'if it must be, say so in CHANGELOG.md');
 });

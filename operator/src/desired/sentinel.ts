@@ -3,7 +3,7 @@ import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { externalAddress } from './external-addresses.ts';
 import { hostAndPort } from '../../../node/lib/addresses.ts';
-import { serviceHost } from './names.ts';
+import { gatewayName, serviceHost } from './names.ts';
 import { PORTS, type PortName, type ServicePort, servicePorts } from './ports.ts';
 
 /** Redisson refuses to start unless it reaches Sentinels at two addresses, so the Service has two ports. */
@@ -26,18 +26,22 @@ function listsSentinels({ sentinel, service }: PaxosClusterSpec): boolean {
   return external === undefined || (service.type === 'LoadBalancer' && external.redisPort === PORTS.redis);
 }
 
-/** The replicas name the Service as the master, so clients never have to switch. */
-export function sentinelOptions({ metadata, spec }: DesiredStateInput): string[] {
+/** The replicas name a Service as the master, so clients never have to switch. */
+export function sentinelOptions({ metadata, spec, hasGatewaysByDefault }: DesiredStateInput): string[] {
   if (spec.sentinel === undefined) return [];
-  const { host, redisPort } = externalAddress(spec.service) ?? {
+  const external = externalAddress(spec.service);
+  const { host, redisPort } = external ?? {
     host: serviceHost(metadata.name, metadata.namespace),
     redisPort: PORTS.redis,
   };
+  const namesGateways =
+    external === undefined && spec.gateway?.bind === true && hasGatewaysByDefault === true;
+  const master = namesGateways ? serviceHost(gatewayName(metadata.name), metadata.namespace) : host;
   const addresses = [PORTS.sentinel, SECOND_PORT].map((port) => hostAndPort(host, port));
   return [
     `--sentinel-port=${PORTS.sentinel}`,
     `--sentinel-master-name=${spec.sentinel.masterName}`,
-    `--sentinel-master-address=${hostAndPort(host, redisPort)}`,
+    `--sentinel-master-address=${hostAndPort(master, redisPort)}`,
     ...(listsSentinels(spec) ? [`--sentinel-addresses=${addresses.join(',')}`] : []),
   ];
 }

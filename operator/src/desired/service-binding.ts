@@ -4,9 +4,16 @@
  */
 import type { V1Secret } from '@kubernetes/client-node';
 import { NOT_BACKED_UP } from './backup-exclusion.ts';
-import { bindingEntries, boundRoute, type Login, redisUri, secretOf } from './connection-entries.ts';
+import {
+  bindingEntries,
+  boundRoute,
+  gatewayRoute,
+  type Login,
+  redisUri,
+  secretOf,
+} from './connection-entries.ts';
 import type { Binding, DesiredStateInput } from './desired-state-input.ts';
-import { externalAddress } from './external-addresses.ts';
+import { externalAddress, externalGatewayAddress } from './external-addresses.ts';
 import {
   leaderServiceName,
   readServiceName,
@@ -34,16 +41,20 @@ export function serviceBinding(input: DesiredStateInput): Owned<V1Secret> | unde
     const address = externalAddress(service);
     return address && redisUri(tls.isRequired, login, address.host, address.redisPort);
   };
+  const entries = bindingEntries(boundRoute(input), login);
+  const gateway = externalGatewayAddress(spec);
   const annotations = spec.auth.secretName === undefined ? {} : { [PASSWORD_SOURCE]: spec.auth.secretName };
   return secretOf(bindingMetadata(input, serviceBindingName(name), binding, { annotations }), {
-    ...bindingEntries(boundRoute(input), login),
-    'write-uri': inside(leaderServiceName(name)),
+    ...entries,
+    'write-uri': spec.gateway?.bind === true ? entries['uri'] : inside(leaderServiceName(name)),
     'read-uri': spec.readService && inside(readServiceName(name)),
     'cluster-uri':
       spec.shards === undefined
         ? undefined
         : redisUri(tls.isRequired, login, serviceHost(shardsServiceName(name), namespace), PORTS.cluster),
-    'external-uri': outside(spec.service),
+    'external-uri':
+      outside(spec.service) ??
+      (gateway && redisUri(gatewayRoute(input).requiresTls, login, gateway.host, gateway.redisPort)),
     'external-write-uri': outside(spec.writeService),
     'external-read-uri': outside(spec.readService),
   });

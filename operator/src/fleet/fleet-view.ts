@@ -5,6 +5,7 @@ import type { LooseObject } from '../controller/cluster-objects.ts';
 import {
   type ConditionType,
   isShardReason,
+  isUnrequested,
   normalStatus,
   NOT_PRIMARY,
 } from '../resource/status/conditions.ts';
@@ -150,7 +151,7 @@ function summaryOf(cluster: LooseObject): ClusterSummary {
 }
 
 function isShown({ type, status, reason }: ShownCondition): boolean {
-  if (reason === NOT_PRIMARY) return false;
+  if (reason === NOT_PRIMARY || isUnrequested({ type, reason })) return false;
   if (normalStatus(type) === 'False') return status === 'True';
   return SHOWN_WHEN_FALSE.has(type) ? status === 'False' : status !== 'True';
 }

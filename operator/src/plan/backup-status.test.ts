@@ -122,7 +122,7 @@ test('the status remembers the archive without an archiver, but not for another 
   history.see(9, { destination: '/archive', cluster: null, backups: [], windows: [] });
   assert.deepEqual(history.status.backup, { destination: '/archive' });
   history.see(9, {}, { archiver: undefined });
-  assert.deepEqual([history.condition, history.status.backup], ['True NotAskedFor', undefined]);
+  assert.deepEqual([history.condition, history.status.backup], ['False NotAskedFor', undefined]);
 });
 
 test('a request is open until a backup answers it, and stays completed when that backup expires', () => {

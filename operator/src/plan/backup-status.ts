@@ -3,6 +3,7 @@
  * status follows it in coarse steps: an idle cluster costs the API server one write in five minutes.
  */
 import { type BackupStatus, REQUEST_CHARACTERS_MAX } from '../resource/status/backup.ts';
+import { isUnrequested } from '../resource/status/conditions.ts';
 import { statusMessage } from '../resource/status/message.ts';
 import { ownBackupOf } from '../resource/status/shards.ts';
 import type { PlannedEvent } from './decision.ts';
@@ -151,7 +152,7 @@ export function backupEvents(before: RecordedStatus, next: RecordedStatus): Plan
   const [was, is] = [before, next].map(({ conditions }) =>
     conditions.find(({ type }) => type === 'BackupsReady'),
   );
-  if (is?.status === 'False' && is.reason !== was?.reason)
+  if (is?.status === 'False' && !isUnrequested(is) && is.reason !== was?.reason)
     events.push({ type: 'Warning', reason: is.reason, message: is.message });
   return events;
 }

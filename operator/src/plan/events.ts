@@ -1,5 +1,5 @@
 /** The events of a reconcile: its steps, and what has changed in the status. */
-import { withoutOtherShards } from '../resource/status/conditions.ts';
+import { isUnrequested, withoutOtherShards } from '../resource/status/conditions.ts';
 import { backupEvents } from './backup-status.ts';
 import type { Plan } from './cluster-state.ts';
 import { refusesWrites } from './conditions/writable.ts';
@@ -38,6 +38,7 @@ export function eventsOf(observed: Observed, { step, waiting }: Plan, next: Reco
 /** For a condition that has changed. Undefined if the change gets no event. */
 function eventType(condition: Condition, last: Condition | undefined): PlannedEvent['type'] | undefined {
   const { type, status, reason } = condition;
+  if (isUnrequested(condition)) return undefined;
   if (type === 'QuorumAvailable') {
     if (status === 'True' || isHibernationReason(reason)) return 'Normal';
     return status === 'False' && reason !== 'NotFounded' ? 'Warning' : undefined;

@@ -40,6 +40,7 @@ export interface PlannedSpec {
   /** Whether the cluster is a shard of another one, and so must never start empty. */
   readonly isShard?: boolean;
   /** Whether it has `spec.shards`, or is a shard of a cluster that has. */
+  readonly asksForMonitor?: boolean;
   readonly isSharded?: boolean;
   readonly replacement?: PaxosClusterSpec['replacement'];
   readonly storageClassName?: string | undefined;
@@ -136,8 +137,10 @@ export interface ObservedGateways {
   readonly isCurrent: boolean;
   /** Whether the operator has the permissions to make nodes without a gateway refuse connections. */
   readonly mayRefuse: boolean;
-  /** `spec.gateway.bind`. */
+  /** Whether the Secrets lead to them. */
   readonly areBound?: boolean;
+  /** Set while the Secrets wait for all gateways to be ready. `obstacle` is what else they wait for. */
+  readonly pendingBinding?: { readonly obstacle: string | undefined } | undefined;
   /** Why Kubernetes cannot create their pods. */
   readonly rejection?: string | undefined;
   /** Why the DaemonSet is not created or changed. */
@@ -487,6 +490,7 @@ export interface RecordedStatus {
   readonly replacement?: ReplacementIntent;
   readonly spreadAttempts?: readonly SpreadAttempt[];
   readonly replacesByDefault?: boolean;
+  readonly gatewaysByDefault?: boolean;
   readonly leader: string | undefined;
   readonly members: readonly RecordedMember[];
   readonly replicas: number;
@@ -561,7 +565,7 @@ export interface Observed {
   readonly watchedSinceMs?: number;
   /** Undefined without `spec.backup`. */
   readonly archiver?: ObservedArchiver | undefined;
-  /** Undefined without `spec.gateway`. */
+  /** Undefined if the cluster has no gateways. */
   readonly gateways?: ObservedGateways | undefined;
   /** Undefined for a shard of another cluster, which is a standby only during its split. */
   readonly standby?: ObservedStandby | undefined;

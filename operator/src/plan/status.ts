@@ -7,6 +7,8 @@ import {
   slowedGatewaysOf,
   slowedNote,
 } from '../../../node/lib/sharding/slowed-gateways.ts';
+import { hasGatewaysByDefault } from '../resource/default-gateways.ts';
+import { isUnrequested } from '../resource/status/conditions.ts';
 import { backupStatusOf } from './backup-status.ts';
 import { gatewayStatusOf } from './conditions/gateways-ready.ts';
 import { rollbackUntilMs } from './conditions/upgrade-finished.ts';
@@ -39,6 +41,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ({ revision }) => statefulSet?.current === true && revision === statefulSet.updateRevision,
   );
   const dataQuota = view === undefined ? status.dataQuota : quantityOf(view.leader.report?.dataQuotaBytes);
+  const images = imageStatusOf(observed, view);
   const untilMs = rollbackUntilMs(state);
   const usage = usageOf(state, conditions);
   const podFailures = podFailuresOf(observed);
@@ -49,7 +52,10 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
   return {
     observedGeneration: generation,
     ...intentsOf(state, plan),
-    ...imageStatusOf(observed, view),
+    ...images,
+    ...((hasGatewaysByDefault(status) || images.workingImage !== status.workingImage) && {
+      gatewaysByDefault: true,
+    }),
     ...(untilMs !== undefined && { rollbackUntilMs: untilMs }),
     ...(copyOf === undefined ? {} : { copyOf }),
     ...replacementOf(state, plan),
@@ -67,9 +73,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),
     ...(observed.tls?.status === undefined ? {} : { tls: observed.tls.status }),
-    ...(observed.gateways === undefined
-      ? {}
-      : { gateway: gatewayStatusOf(observed, observed.gateways, conditions) }),
+    ...(observed.gateways === undefined ? {} : { gateway: gatewayStatusOf(observed, observed.gateways) }),
     ...(arePipelinesSlowed(state) && { slowedPipelines: slowedNote([], PIPELINE_ORDER_FIELD) }),
     ...(backup === undefined ? {} : { backup }),
     ...(restore === undefined ? {} : { restore }),
@@ -177,6 +181,8 @@ function byPlace(cluster: string): (left: RecordedMember, right: RecordedMember)
 
 export function dated(condition: Condition, { status, generation, nowMs }: Observed): RecordedCondition {
   const last = status.conditions.find(({ type }) => type === condition.type);
-  const sinceMs = last?.status === condition.status ? last.sinceMs : nowMs;
+  // The age of a fault must not include the time before its protection was requested.
+  const isSame = last?.status === condition.status && isUnrequested(last) === isUnrequested(condition);
+  const sinceMs = isSame ? last.sinceMs : nowMs;
   return { ...condition, observedGeneration: generation, sinceMs };
 }

@@ -3,7 +3,7 @@
  * `QuorumLost,OOMKilled`, and says `Serving` only if there is neither.
  */
 import assert from 'node:assert/strict';
-import { type ConditionType, isShardReason } from '../resource/status/conditions.ts';
+import { type ConditionType, isShardReason, isUnrequested } from '../resource/status/conditions.ts';
 import { statusMessage } from '../resource/status/message.ts';
 import { isRestorePhase } from '../resource/status/shard-restore.ts';
 import { refusesWrites } from './conditions/writable.ts';
@@ -30,7 +30,7 @@ type Conditions = (type: ConditionType, status: Condition['status']) => Conditio
 
 export function summaryOf(conditions: readonly Condition[], observed: Observed): Summary {
   const find: Conditions = (type, status) =>
-    conditions.find((each) => each.type === type && each.status === status);
+    conditions.find((each) => each.type === type && each.status === status && !isUnrequested(each));
   const available = conditions.find(({ type }) => type === 'Available');
   assert.ok(available, 'the status has every condition');
   const fault = faultOf(find, observed);

@@ -54,7 +54,7 @@ test('parsePaxosCluster() puts every default in its place', () => {
     image: `paxoskv/node:${VERSION}`,
     imagePullPolicy: 'IfNotPresent',
     storage: { size: '10Gi', retentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' } },
-    resources: { requests: { cpu: '100m', memory: '256Mi' } },
+    resources: { requests: { cpu: '100m' }, limits: { memory: '1Gi' } },
     scheduling: {},
     updateStrategy: { type: 'LeaderLast' },
     paused: false,

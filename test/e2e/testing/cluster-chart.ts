@@ -16,6 +16,11 @@ export function installCluster({ name, namespace }: Cluster, values: object, cha
   });
 }
 
+/** Throws if `helm test` fails. */
+export function testCluster({ name, namespace }: Cluster): void {
+  execFileSync('helm', ['test', name, '--namespace', namespace.name], { timeout: HELM_TIMEOUT_MS });
+}
+
 /** Revision 0 is the previous one. */
 export function rollBackCluster({ name, namespace }: Cluster, revision = 0): void {
   const args = ['rollback', name, String(revision), '--namespace', namespace.name];

@@ -15,12 +15,16 @@ import { Load } from './load.ts';
 import { Nodes, ON_CONTROL_PLANE } from './nodes.ts';
 import { Operator } from './operator.ts';
 
-/** Small, since the machine may be small. */
-export const SMALL_SPEC = {
+/** Small, since the machine may be small. All releases accept it. */
+export const SMALL_DEFAULTS = {
   image: NODE_IMAGE,
   storage: { size: '1Gi' },
   resources: { requests: { cpu: '50m', memory: '128Mi' } },
 } as const;
+/** Most stories are about the replicas, and save a pod on each node. */
+export const SMALL_SPEC = { ...SMALL_DEFAULTS, gateway: { enabled: false } } as const;
+/** As a patch or in a spec: gateways that have their own Secret, and tolerate no taints. */
+export const UNBOUND = { enabled: true, bind: false } as const;
 /** Time to create the volumes and pods, and to bootstrap. */
 export const CREATION_TIMEOUT_MS = 120_000;
 /** A StorageClass whose file systems are only as large as their claims. */

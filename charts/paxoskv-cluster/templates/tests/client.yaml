@@ -3,6 +3,12 @@
 {{- $imageFields := include "paxoskv-cluster.imageFields" . | fromJson }}
 {{- $auth := include "paxoskv-cluster.authSecretName" . }}
 {{- $tls := include "paxoskv-cluster.tlsSecretName" . }}
+{{- /* The test takes the route of applications, except that a gateway would wait for a standby's promotion. */}}
+{{- $usesGateway := and (include "paxoskv-cluster.isBound" .) (not .Values.standby) }}
+{{- $placement := .Values.scheduling }}
+{{- if and $usesGateway (or (.Values.gateway | default dict).nodeSelector (.Values.gateway | default dict).tolerations) }}
+{{- $placement = .Values.gateway }}
+{{- end }}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -22,11 +28,11 @@ spec:
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- with .Values.scheduling.nodeSelector }}
+  {{- with $placement.nodeSelector }}
   nodeSelector:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- with .Values.scheduling.tolerations }}
+  {{- with $placement.tolerations }}
   tolerations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -46,8 +52,8 @@ spec:
           {{- .Files.Get "files/client.mjs" | nindent 10 }}
       env:
         - name: HOST
-          value: {{ include "paxoskv-cluster.name" . }}{{ if .Values.shards }}-leader{{ end }}.{{ .Release.Namespace }}.svc
-        {{- if .Values.shards }}
+          value: {{ include "paxoskv-cluster.name" . }}{{ if $usesGateway }}-gateway{{ else if .Values.shards }}-leader{{ end }}.{{ .Release.Namespace }}.svc
+        {{- if and .Values.shards (not $usesGateway) }}
         - name: SHARDED
           value: 'true'
         {{- end }}

@@ -35,7 +35,13 @@ export class ControlledCluster {
     this.setClusterVersion(clusterVersion);
     await this.#machine.start();
     const { apiVersion, kind } = PAXOS_CLUSTER;
-    const resource = { apiVersion, kind, metadata: NAME, spec: { image: IMAGE, ...spec } };
+    // Nothing here runs a DaemonSet, so a test that wants gateways must report their state itself.
+    const resource = {
+      apiVersion,
+      kind,
+      metadata: NAME,
+      spec: { image: IMAGE, gateway: { enabled: false }, ...spec },
+    };
     this.server.create(PAXOS_CLUSTER, resource);
     await this.#startOperator();
   }

@@ -76,7 +76,7 @@ function template(
   const { name } = input.metadata;
   const inherited = inheritedMetadata(input);
   const { lingerSeconds, annotations, tolerations } = lastToLeave(input, gateway);
-  const runsEverywhere = gateway.bind === true && gateway.tolerations === undefined;
+  const runsEverywhere = gateway.bind !== false && gateway.tolerations === undefined;
   const shared = Object.entries(podTemplate(input).spec).filter(([field]) => SHARED_FIELDS.has(field));
   return {
     metadata: {

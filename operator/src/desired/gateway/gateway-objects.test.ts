@@ -139,3 +139,16 @@ test('the binding offers a protocol only when all gateways accept it', () => {
     'rediss,rediss',
   );
 });
+
+test('the binding has the external address of the gateways, if the spec tells it', () => {
+  const host = 'kv.example.com';
+  for (const [externalService, expected] of [
+    [{ host }, 'redis://kv.example.com:6379'],
+    [{ host, type: 'NodePort', nodePorts: { redis: 30_379 } }, 'redis://kv.example.com:30379'],
+    [{ host, type: 'NodePort' }, ''],
+  ] as const) {
+    const input = { ...inputExample({ gateway: { externalService } }), binding: { password: undefined } };
+    const data = find('Secret', 'demo-service-binding', input)?.['data'] as Labels;
+    assert.equal(atob(data['external-uri'] ?? ''), expected);
+  }
+});

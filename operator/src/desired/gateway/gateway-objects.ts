@@ -1,4 +1,4 @@
-/** The objects of a cluster with `spec.gateway`. */
+/** The objects of a cluster's gateways. */
 import type { V1NetworkPolicy, V1Secret, V1Service } from '@kubernetes/client-node';
 import { withAppProtocols } from '../app-protocols.ts';
 import { NOT_BACKED_UP } from '../backup-exclusion.ts';

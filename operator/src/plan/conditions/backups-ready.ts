@@ -42,7 +42,7 @@ function withSettings(finding: Finding, { archiver, spec, nowMs }: Observed): Fi
 function findingOf({ observed, clusterId }: ClusterState): Finding {
   const { archiver, spec, name, nowMs } = observed;
   if (archiver === undefined)
-    return { status: 'True', reason: 'NotAskedFor', message: 'backups are not configured' };
+    return { status: 'False', reason: 'NotAskedFor', message: 'no backups are taken: set spec.backup' };
   if (spec.hibernated)
     return { status: 'Unknown', reason: 'Hibernated', message: 'the archiver is stopped with the replicas' };
   if (archiver.report?.cluster === null && !hasServedAWhile(observed))

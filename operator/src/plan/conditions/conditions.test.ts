@@ -36,6 +36,8 @@ const learner = memberExample(2, { voter: false, lagSlots: 900 });
 const recovering = intentExample({ fromCluster: OTHER_CLUSTER, toCluster: CLUSTER, done: true });
 
 /** An observation, and the expected status, reason and message of a condition. */
+const monitored = { ...healthy(), spec: { ...healthy().spec, asksForMonitor: true } };
+
 const cases: [string, Observed, ConditionType, string, RegExp?][] = [
   ['pods are ready', healthy(), 'Available', 'True Serving'],
   [
@@ -258,10 +260,15 @@ const cases: [string, Observed, ConditionType, string, RegExp?][] = [
     'False SecretMissing',
     /^a; b$/,
   ],
-  ['the cluster is healthy', healthy(), 'MonitoringReady', 'True AsAskedFor'],
+  ['no monitor is requested', healthy(), 'MonitoringReady', 'False NotAskedFor'],
+  ['no backups are requested', healthy(), 'BackupsReady', 'False NotAskedFor'],
+  ['the cluster has no gateways', healthy(), 'GatewaysReady', 'False NotAskedFor'],
+  ['the cluster has no standby', healthy(), 'StandbyReady', 'False NotAskedFor'],
+  ['there is one replica', healthy(1), 'MembersSpread', 'False SingleReplica'],
+  ['the monitor exists', monitored, 'MonitoringReady', 'True AsAskedFor'],
   [
     'its kind does not exist',
-    { ...healthy(), missingMonitoring: 'none' },
+    { ...monitored, missingMonitoring: 'none' },
     'MonitoringReady',
     'False MonitorMissing',
   ],

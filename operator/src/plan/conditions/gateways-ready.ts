@@ -1,9 +1,12 @@
 import { counted } from '../../../../node/lib/counted.ts';
+import { hasGatewaysByDefault } from '../../resource/default-gateways.ts';
 import type { GatewayStatus } from '../../resource/status/gateway.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 import type { Observed, ObservedGateways } from '../observed.ts';
 import { kubectlCommand } from '../../resource/kubectl-command.ts';
+
+type Finding = Omit<Condition, 'type'>;
 
 const CANNOT_REFUSE =
   'Connections from a node without a ready gateway hang, because the operator may not watch Nodes and ' +
@@ -24,17 +27,14 @@ export function awaitsGateways({ gateways, status }: Observed): boolean {
   return gateways?.areBound === true && status.gateway?.started !== true;
 }
 
-export function gatewayStatusOf(
-  observed: Observed,
-  gateways: ObservedGateways,
-  conditions: readonly Condition[],
-): GatewayStatus {
-  const areReady = conditions.some(({ type, status }) => type === 'GatewaysReady' && status === 'True');
-  const started =
-    gateways.areBound === true &&
-    observed.spec.hibernated !== true &&
-    (areReady || !awaitsGateways(observed));
-  return { ...gateways.status, ...(started && { started }) };
+/** Recording `bound` is what changes the Secrets of an existing cluster, in the next reconcile. */
+export function gatewayStatusOf(observed: Observed, gateways: ObservedGateways): GatewayStatus {
+  const { areBound, pendingBinding } = gateways;
+  const areReady = rolloutFinding(observed, gateways).status === 'True';
+  const bound =
+    areBound === true || (areReady && pendingBinding !== undefined && pendingBinding.obstacle === undefined);
+  const started = bound && observed.spec.hibernated !== true && (areReady || !awaitsGateways(observed));
+  return { ...gateways.status, ...(bound && { bound }), ...(started && { started }) };
 }
 
 function causesOf({ status: { missing = [] }, rejection }: ObservedGateways): string | undefined {
@@ -46,9 +46,28 @@ function causesOf({ status: { missing = [] }, rejection }: ObservedGateways): st
     .join('. ');
 }
 
-function findingOf({ gateways, spec, name, namespace }: Observed): Omit<Condition, 'type'> {
-  if (gateways === undefined)
-    return { status: 'True', reason: 'NotAskedFor', message: 'gateways are not configured' };
+function findingOf(observed: Observed): Finding {
+  const { gateways } = observed;
+  if (gateways === undefined) return { status: 'False', reason: 'NotAskedFor', message: whyAbsent(observed) };
+  const finding = rolloutFinding(observed, gateways);
+  if (finding.status !== 'True' || gateways.pendingBinding === undefined) return finding;
+  const { obstacle } = gateways.pendingBinding;
+  const message =
+    obstacle === undefined
+      ? 'every node has a ready gateway, and the Secrets are about to lead to them'
+      : `the Secrets still lead to the replicas, because ${obstacle}. To decide yourself, set spec.gateway.bind`;
+  return { status: 'False', reason: 'GatewaysNotBound', message };
+}
+
+function whyAbsent({ spec, status }: Observed): string {
+  if (spec.isShard === true) return 'a shard has no gateways of its own';
+  const remedy = hasGatewaysByDefault(status)
+    ? 'spec.gateway.enabled is false'
+    : 'unless spec.gateway.enabled is false, the cluster gets gateways with its next image';
+  return `applications connect to the replicas, so a failure can lose a reply or repeat a write: ${remedy}`;
+}
+
+function rolloutFinding({ spec, name, namespace }: Observed, gateways: ObservedGateways): Finding {
   if (spec.hibernated)
     return { status: 'Unknown', reason: 'Hibernated', message: 'the gateways are stopped with the replicas' };
   if (gateways.obstacle !== undefined) return gateways.obstacle;
@@ -87,5 +106,7 @@ function findingOf({ gateways, spec, name, namespace }: Observed): Omit<Conditio
         'with a taint that it does not tolerate: add the taint to spec.gateway.tolerations, or move the ' +
         'applications and then delete that gateway. If the node is down, repair or delete it',
     };
-  return { status: 'True', reason: 'Serving', message: 'every selected node has a ready gateway' };
+  const scope =
+    gateways.areBound === true ? '' : `, but only the Secret ${name}-gateway-binding leads to them`;
+  return { status: 'True', reason: 'Serving', message: `every selected node has a ready gateway${scope}` };
 }

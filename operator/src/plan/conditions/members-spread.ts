@@ -14,7 +14,12 @@ export function membersSpread({ observed, view }: ClusterState): Condition {
     return { type, status: 'Unknown', reason: 'NoLeader', message };
   }
   if (view.voters.length === 1)
-    return { type, status: 'True', reason: 'SingleReplica', message: 'a single replica cannot be spread' };
+    return {
+      type,
+      status: 'False',
+      reason: 'SingleReplica',
+      message: 'the only replica is a single point of failure: set spec.replicas to 3',
+    };
   const crowd = crowdOf(observed, view);
   const last = observed.status.conditions.find(({ reason }) => reason === 'QuorumInOneZone');
   // The zones are unknown at the moment.

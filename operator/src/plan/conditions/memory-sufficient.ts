@@ -70,10 +70,10 @@ function quotaFinding({ limit, quota }: MemorySettings, { usage }: ReplicaReport
   }
   return limit === undefined
     ? {
-        status: 'True',
+        status: 'False',
         reason: 'NoMemoryLimit',
         message:
-          'each replica assumes that it can use all the memory of its node. Set spec.resources.limits.memory if other pods share the nodes',
+          'each replica assumes that it can use all the memory of its node. Set spec.resources.limits.memory',
       }
     : { status: 'True', reason: 'QuotaFits', message: `the quota keeps the cluster within ${allowed()}` };
 }

@@ -42,6 +42,8 @@ export function secretsReady({ observed }: ClusterState): Condition {
 
 export function monitoringReady({ observed }: ClusterState): Condition {
   const type = 'MonitoringReady';
+  if (observed.spec.asksForMonitor !== true)
+    return { type, status: 'False', reason: 'NotAskedFor', message: 'spec.monitoring.monitor is None' };
   return observed.missingMonitoring === undefined
     ? { type, status: 'True', reason: 'AsAskedFor', message: 'the requested monitor exists' }
     : { type, status: 'False', reason: 'MonitorMissing', message: observed.missingMonitoring };

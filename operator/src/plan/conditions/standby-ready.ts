@@ -37,7 +37,7 @@ function findingOf({ observed: { standby, status, spec }, view }: ClusterState):
   const isPrimary =
     own === undefined ? (status.standby?.role ?? 'Primary') === 'Primary' : own.role === 'primary';
   if (standby === undefined || (isPrimary && !standby.hasSource))
-    return { status: 'True', reason: 'NotAskedFor', message: 'spec.standby.source is not set' };
+    return { status: 'False', reason: 'NotAskedFor', message: 'spec.standby.source is not set' };
   if (spec.hibernated)
     return {
       status: 'Unknown',

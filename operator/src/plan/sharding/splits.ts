@@ -1,6 +1,7 @@
 /** Enables and disables sharding, and opens one split at a time. The replicators log the other steps. */
 import { nextSplit, reachableCounts } from '../../../../node/lib/sharding/layout.ts';
 import { rangeText } from '../../../../node/lib/sharding/ownership.ts';
+import { isUnrequested } from '../../resource/status/conditions.ts';
 import type { SplitStatus } from '../../resource/status/shards.ts';
 import type { Action, Step } from '../decision.ts';
 import { hasData, type ObservedShard } from '../observed.ts';
@@ -81,7 +82,9 @@ export function splitStatus(
       phase: 'Seeding',
       message: (target && conditionOf(target, 'Ready')?.message) ?? 'the new shard is starting',
     };
-  const backups = status.conditions.find((each) => each.type === 'BackupsReady' && each.status !== 'True');
+  const backups = status.conditions.find(
+    (each) => each.type === 'BackupsReady' && each.status !== 'True' && !isUnrequested(each),
+  );
   return {
     ...common,
     phase: 'Following',

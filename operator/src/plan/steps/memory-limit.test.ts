@@ -62,7 +62,7 @@ const limit = 512 * MIB;
 const exempt = { budgetEnforced: false };
 const findings: [string, Observed, string, RegExp?][] = [
   ['the limit sets the quota', cluster({ limit }), 'True QuotaFits', /229Mi of data/],
-  ['there is no limit', cluster({}), 'True NoMemoryLimit'],
+  ['there is no limit', cluster({}), 'False NoMemoryLimit'],
   [
     'the quota is too large',
     cluster({ limit, quota: 256 * MIB }),
@@ -96,7 +96,8 @@ for (const [what, observed, expected, message = /./] of findings) {
     const { status, reason, message: text } = conditionAfter(observed, 'MemorySufficient');
     assert.equal(`${status} ${reason}`, expected);
     assert.match(text, message);
-    assert.deepEqual(eventsAfter(observed), status === 'False' ? [`Warning ${reason}`] : []);
+    const isFault = status === 'False' && reason !== 'NoMemoryLimit';
+    assert.deepEqual(eventsAfter(observed), isFault ? [`Warning ${reason}`] : []);
     assert.equal(conditionAfter(observed, 'Ready').status, 'True');
     assert.equal(statusAfter(observed).summary?.reason, 'Serving');
   });

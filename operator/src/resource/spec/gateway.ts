@@ -52,11 +52,16 @@ const EXTERNAL_SERVICE = record(
 );
 
 export const GATEWAY = record(
-  'Runs a gateway on each node, behind the Service <name>-gateway. Through it, commands run exactly once even if replicas fail.',
+  'The gateways, which run on each node by default, behind the Service <name>-gateway. Through them, commands run exactly once even if replicas fail.',
   {
+    enabled: optional(
+      boolean(
+        'If false, the cluster has no gateways, and its Secrets lead to the replicas. The default is true. A cluster from before release 0.7.0 without spec.gateway gets gateways with its next image.',
+      ),
+    ),
     bind: optional(
       boolean(
-        'If true, the host and uri in all Secrets of the cluster lead to the gateway, and the cluster becomes Ready only when its gateways are. Unless tolerations is set, gateways then tolerate all taints.',
+        'Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints.',
       ),
     ),
     image: optional(
@@ -113,15 +118,18 @@ type SpecRule = Rule<{ readonly gateway?: GatewaySpec; readonly tls?: ValueOf<ty
 
 function requiredWith(field: keyof GatewaySpec, tlsField: keyof ValueOf<typeof TLS>, why: string): SpecRule {
   return {
-    cel: `!has(self.gateway) || !has(self.tls) || !has(self.tls.${tlsField}) || has(self.gateway.${field})`,
+    cel: `!has(self.gateway) || (has(self.gateway.enabled) && !self.gateway.enabled) || !has(self.tls) || !has(self.tls.${tlsField}) || has(self.gateway.${field})`,
     holds: ({ gateway, tls }) =>
-      gateway === undefined || tls?.[tlsField] === undefined || gateway[field] !== undefined,
+      gateway === undefined ||
+      gateway.enabled === false ||
+      tls?.[tlsField] === undefined ||
+      gateway[field] !== undefined,
     must: `must be set together with tls.${tlsField}, because ${why}`,
     field: `gateway.${field}`,
   };
 }
 
-/** Rules of the whole spec. */
+/** Rules of the whole spec. They pass without `spec.gateway`, so that earlier specs stay valid. */
 export const GATEWAY_RULES: readonly SpecRule[] = [
   requiredWith('tlsSecretName', 'secretName', 'gateways do not get the key of the replicas'),
   requiredWith(

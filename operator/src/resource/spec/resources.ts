@@ -26,7 +26,7 @@ interface Amounts {
 }
 
 export const RESOURCES = record(
-  'Resource requests and limits of each replica. Set a memory limit of at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node.',
+  'Resource requests and limits of each replica. The memory request defaults to the limit, which should be at least 256Mi. With a limit of 1Gi or more, at least 60% of the limit is available for data. Without a limit, a replica assumes that it can use all the memory of its node.',
   {
     requests: optional(record('Reserved resources.', AMOUNTS)),
     limits: optional(record('Upper limits.', AMOUNTS)),

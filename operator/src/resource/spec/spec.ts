@@ -68,7 +68,7 @@ export const SPEC = record(
     routing: optional(ROUTING),
     ...IMAGE_FIELDS,
     storage: section(STORAGE),
-    resources: defaulted(RESOURCES, { requests: { cpu: '100m', memory: '256Mi' } }),
+    resources: defaulted(RESOURCES, { requests: { cpu: '100m' }, limits: { memory: '1Gi' } }),
     scheduling: section(SCHEDULING),
     replacement: optional(REPLACEMENT),
     updateStrategy: section(
@@ -104,6 +104,7 @@ export const SPEC = record(
     writeService: optional(WRITE_SERVICE),
     readService: optional(READ_SERVICE),
     sentinel: optional(SENTINEL),
+    // The API server would also give a default to existing clusters: see `default-gateways.ts`.
     gateway: optional(GATEWAY),
     monitoring: section(MONITORING),
     mesh: optional(MESH),

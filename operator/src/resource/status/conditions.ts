@@ -33,7 +33,7 @@ export const CONDITION_TYPES = [
   'StorageReady',
   /** All Secrets exist and are complete. */
   'SecretsReady',
-  /** The requested monitor exists, or none is requested. */
+  /** The ServiceMonitor or PodMonitor exists. */
   'MonitoringReady',
   /** The cluster is bootstrapped and has an id, which never changes. */
   'Bootstrapped',
@@ -41,7 +41,7 @@ export const CONDITION_TYPES = [
   'SpecValid',
   /** `spec.paused` is set: the operator changes nothing. */
   'Paused',
-  /** The last backup succeeded and the log is being archived, or no backups are requested. */
+  /** The last backup succeeded and the log is being archived. */
   'BackupsReady',
   /** `spec.hibernated` is set, and all pods are gone. */
   'Hibernated',
@@ -51,7 +51,7 @@ export const CONDITION_TYPES = [
   'MemorySufficient',
   /** No node or zone holds a quorum of the voters. No other condition depends on this one. */
   'MembersSpread',
-  /** Every selected node has a ready and current gateway. With `gateway.bind`, the first `Ready` needs it. */
+  /** Every selected node has a ready and current gateway. If they are bound, the first `Ready` needs it. */
   'GatewaysReady',
   /** The replicator runs, and a standby follows its primary. No other condition depends on this one. */
   'StandbyReady',
@@ -73,6 +73,18 @@ const NORMALLY_FALSE: ReadonlySet<string> = new Set<ConditionType>([
 /** The status of a condition in a cluster that serves and matches its spec. */
 export function normalStatus(type: string): 'True' | 'False' {
   return NORMALLY_FALSE.has(type) ? 'False' : 'True';
+}
+
+/** The reasons of conditions that are False because the spec does not ask for their protection. */
+const UNREQUESTED_REASONS: ReadonlySet<string> = new Set<Reason>([
+  'NotAskedFor',
+  'NoMemoryLimit',
+  'SingleReplica',
+]);
+
+/** Whether a protection is absent by choice. That is no fault, so it causes no event and no alert. */
+export function isUnrequested({ type, reason }: { readonly type: string; readonly reason: string }): boolean {
+  return normalStatus(type) === 'True' && UNREQUESTED_REASONS.has(reason);
 }
 
 /** The reason of `Writable` on a standby, where refused writes are not a fault. */

@@ -22,7 +22,7 @@ const MISSING_GATEWAY = record('One node.', {
 
 export type MissingGateway = ValueOf<typeof MISSING_GATEWAY>;
 
-export const GATEWAY_STATUS = record('The gateways, if the spec requests them.', {
+export const GATEWAY_STATUS = record('The gateways, if the cluster has them.', {
   nodes: required(integer('The number of nodes that should run a gateway.', COUNT)),
   readyNodes: required(integer('The number of nodes with a ready gateway.', COUNT)),
   updatedNodes: required(integer('The number of nodes whose gateway has the current settings.', COUNT)),
@@ -40,9 +40,10 @@ export const GATEWAY_STATUS = record('The gateways, if the spec requests them.',
       { itemsMax: MISSING_GATEWAYS_MAX, keys: ['node'] },
     ),
   ),
+  bound: optional(boolean('True if the Secrets of the cluster lead to the gateways.')),
   started: optional(
     boolean(
-      'With spec.gateway.bind, true once all gateways have been ready. Until then, the cluster is not Ready.',
+      'If the gateways are bound, true once all of them have been ready. Until then, the cluster is not Ready.',
     ),
   ),
 });

@@ -53,6 +53,7 @@ export const REASONS = [
   'GatewayCertificateUnusable',
   'GatewaysMisscheduled',
   'GatewaysMissing',
+  'GatewaysNotBound',
   'GatewaysReady',
   'GatewaysTooOld',
   'GatewaysUpdating',

@@ -142,6 +142,11 @@ export const STATUS = record(
     replacesByDefault: optional(
       boolean('Whether spec.replacement.automatic defaults to true for this cluster.'),
     ),
+    gatewaysByDefault: optional(
+      boolean(
+        'Whether the cluster has gateways by default. A cluster from before release 0.7.0 does from its next image on.',
+      ),
+    ),
     replicas: optional(integer('The number of pods.', COUNT)),
     readyReplicas: optional(integer('The number of ready pods that are not cut off from the quorum.', COUNT)),
     updatedReplicas: optional(integer('The number of pods with the current settings.', COUNT)),

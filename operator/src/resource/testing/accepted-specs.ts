@@ -91,6 +91,13 @@ export const ACCEPTED_SPECS: readonly AcceptedSpec[] = [
   { what: 'a Sentinel port', spec: { sentinel: { masterName: 'orders_1', secretName: 'sentinel' } } },
   { what: 'gateways', spec: { gateway: {} } },
   {
+    what: 'no gateways, which then need no certificates',
+    spec: {
+      gateway: { enabled: false },
+      tls: { secretName: 'replicas', clientAuthoritySecretName: 'clients' },
+    },
+  },
+  {
     what: 'gateways on some nodes, with certificates of the user',
     spec: {
       tls: { secretName: 'replicas', clientAuthoritySecretName: 'clients' },
