@@ -149,7 +149,8 @@ export function runSeed(
   startClients(random, world, history, requestCounts, startMs + LOAD_END_MS, variation);
   const watchers = new Watchers(random.fork('watchers'), () => cluster.servers, time, history, trace);
   watchers.start();
-  const listeners = new Listeners(random.fork('listeners'), () => cluster.servers, time);
+  const requestLog = { history, requestCounts, time };
+  const listeners = new Listeners(random.fork('listeners'), () => cluster.servers, requestLog);
   listeners.runUntil(startMs + LOAD_END_MS);
   const subscribers = new ChangingSubscribers(random.fork('subscribers'), () => cluster.servers, time);
   subscribers.runUntil(startMs + LOAD_END_MS);

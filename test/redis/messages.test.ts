@@ -5,7 +5,7 @@ import { createClient } from 'redis';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { PushClient } from '../testing/push-client.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
-import { valueOf } from '../testing/resp-connection.ts';
+import { RespConnection, valueOf } from '../testing/resp-connection.ts';
 
 /** Enough elements for commands to execute in steps. */
 const MANY = Array.from({ length: 30_000 }, (_, index) => `e${index}`).join(' ');
@@ -31,30 +31,23 @@ async function publishNumbers(client: PushClient, name: number, from: number, en
 test('messages at three replicas', async (suite) => {
   const cluster = await RealCluster.start(suite);
 
-  await suite.test(
-    'are counted everywhere once SUBSCRIBE is confirmed, and take no slot of the log',
-    async (t) => {
-      const [first, second, third] = await clientsOf(t, cluster, 'SET a 1');
-      await cluster.assertSameState();
-      const before = (await cluster.status(0))?.chosen ?? 0;
-      await second.ask('PSUBSCRIBE c*', 'SSUBSCRIBE c0');
-      for (let round = 0; round < 50; round += 1) {
-        await first.ask(`SUBSCRIBE c${round}`);
-        assert.deepEqual(await third.ask('PUBSUB CHANNELS'), [`c${round}`]);
-        assert.equal(await third.ask(`PUBLISH c${round} hello`), 2);
-        await first.through(`message c${round} hello`);
-        await first.ask('UNSUBSCRIBE');
-        assert.deepEqual(await third.ask(`PUBSUB NUMSUB c${round}`), [`c${round}`, 0]);
-      }
-      assert.equal(await first.ask('SPUBLISH c0 last'), 1);
-      assert.equal((await second.through('smessage c0 last')).length, 51);
-      // An election uses a few slots.
-      assert.ok(((await cluster.status(0))?.chosen ?? 0) < before + 10);
-    },
-  );
+  await suite.test('are counted everywhere once SUBSCRIBE is confirmed', async (t) => {
+    const [first, second, third] = await clientsOf(t, cluster, 'SET a 1');
+    await second.ask('PSUBSCRIBE c*', 'SSUBSCRIBE c0');
+    for (let round = 0; round < 50; round += 1) {
+      await first.ask(`SUBSCRIBE c${round}`);
+      assert.deepEqual(await third.ask('PUBSUB CHANNELS'), [`c${round}`]);
+      assert.equal(await third.ask(`PUBLISH c${round} hello`), 2);
+      await first.through(`message c${round} hello`);
+      await first.ask('UNSUBSCRIBE');
+      assert.deepEqual(await third.ask(`PUBSUB NUMSUB c${round}`), [`c${round}`, 0]);
+    }
+    assert.equal(await first.ask('SPUBLISH c0 last'), 1);
+    assert.equal((await second.through('smessage c0 last')).length, 51);
+  });
 
   await suite.test(
-    'come in one order, with those of the log, and none is lost in a leadership transfer',
+    'come in one order, with those of transactions, and none is lost in a leadership transfer',
     async (t) => {
       const subscribers = await clientsOf(t, cluster, 'SUBSCRIBE news');
       const publishers = await clientsOf(t, cluster);
@@ -110,21 +103,50 @@ test('messages at three replicas', async (suite) => {
     await expect('xadd', 'del');
   });
 
-  await suite.test(
-    'go on while a replica stands still, whose subscribers are then disconnected',
-    async (t) => {
-      const subscribers = await clientsOf(t, cluster);
-      const leader = await cluster.leader();
-      const stopped = (leader + 1) % 3;
-      await subscribers[stopped]?.ask('SUBSCRIBE large');
-      cluster.signal(stopped, 'SIGSTOP');
-      for (let round = 0; round < 6; round += 1)
-        await subscribers[leader]?.ask(`PUBLISH large ${'x'.repeat(2 ** 20)}`);
-      cluster.signal(stopped, 'SIGCONT');
-      await subscribers[stopped]?.closed();
-      await cluster.allReady();
-    },
-  );
+  await suite.test('go on while a replica stands still, whose subscribers then get them all', async (t) => {
+    const subscribers = await clientsOf(t, cluster);
+    const leader = await cluster.leader();
+    const stopped = (leader + 1) % 3;
+    await subscribers[stopped]?.ask('SUBSCRIBE large');
+    cluster.signal(stopped, 'SIGSTOP');
+    for (let round = 0; round < 6; round += 1)
+      await subscribers[leader]?.ask(`PUBLISH large ${'x'.repeat(2 ** 20)}`);
+    await subscribers[leader]?.ask('PUBLISH large end');
+    cluster.signal(stopped, 'SIGCONT');
+    assert.equal((await subscribers[stopped]?.through('message large end'))?.length, 7);
+    await cluster.allReady();
+  });
+
+  await suite.test('reach a connected subscriber if PUBLISH succeeds while the leader dies', async (t) => {
+    const leader = await cluster.leader();
+    const subscriber = await PushClient.open(t, cluster.address((leader + 1) % 3).redisPort);
+    await subscriber.ask('SUBSCRIBE crash');
+    const acknowledged: string[] = [];
+    let sent = 0;
+    let isPublishing = true;
+    const publish = async (index: number): Promise<void> => {
+      const connection = await RespConnection.open(cluster.address(index).redisPort);
+      for (let reply: string | undefined = ''; reply !== undefined && isPublishing;) {
+        const payload = String((sent += 1));
+        reply = await connection.ask('PUBLISH', 'crash', payload);
+        if (reply?.startsWith(':') === true) acknowledged.push(`message crash ${payload}`);
+      }
+      connection.close();
+    };
+    const publishers = Array.from({ length: 12 }, (_, index) => publish(index % 3));
+    await eventually('messages flow', () => acknowledged.length > 300);
+    await cluster.kill(leader);
+    const before = acknowledged.length;
+    await eventually('messages flow again', () => acknowledged.length > before + 300);
+    isPublishing = false;
+    await Promise.all(publishers);
+    cluster.restart(leader);
+    await cluster.allReady();
+    await subscriber.ask('PUBLISH crash end');
+    const heard = await subscriber.through('message crash end');
+    assert.equal(new Set(heard).size, heard.length);
+    assert.deepEqual(new Set(acknowledged).difference(new Set(heard)), new Set());
+  });
 
   await suite.test('go on after the leader is killed, and its restart repeats none', async (t) => {
     const clients = await clientsOf(t, cluster, 'SUBSCRIBE again');

@@ -1,8 +1,7 @@
 /**
  * Clients that receive push messages, one for each process. Each subscribes to the channel on which the
- * workload publishes through the log, publishes its own messages outside the log, and caches keys. The
- * received messages are compared at the end of the run, and each cache is continuously compared with its
- * replica.
+ * workload publishes, publishes its own messages, and caches keys. Each message is checked for a gap before
+ * it, the orders are compared at the end of the run, and each cache is continuously compared with its replica.
  */
 import type { ChannelMessage } from '../../src/kv/keyspace/channel-message.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
@@ -15,11 +14,58 @@ import type { Random } from '../random.ts';
 import type { Time } from '../runtime/time.ts';
 import { isSameReply } from '../model/same-reply.ts';
 import { Violation } from '../violation.ts';
+import type { History } from './history.ts';
 
 export const CHANNEL = 'news';
 const THINK_MEAN_MS = 60;
 /** A subset of the workload's keys. */
 const CACHED_KEYS = ['k1', 'k2', 'nk1', 'ak1', 'lk1', 'hk1'];
+
+const PUBLISH = commandByName('PUBLISH')?.code ?? 0;
+
+interface RequestLog {
+  readonly history: History;
+  /** The number of requests that each process has sent through the log. */
+  readonly requestCounts: Map<number, number>;
+  readonly time: Time;
+}
+
+/** The messages of all listeners. */
+class Publications {
+  /** For each message: its number, and how many had been acknowledged when it was published. */
+  readonly all = new Map<string, { readonly number: number; readonly acknowledged: number }>();
+  readonly acknowledged: string[] = [];
+  readonly #log: RequestLog;
+
+  constructor(log: RequestLog) {
+    this.#log = log;
+  }
+
+  /** Like every write, a message enters the history, against which the log is checked. */
+  send({ replica, incarnation: process }: Machine, payload: string, done: (outcome: Outcome) => void): void {
+    const { history, requestCounts, time } = this.#log;
+    const request = (requestCounts.get(process) ?? 0) + 1;
+    requestCounts.set(process, request);
+    const call = {
+      client: 0,
+      path: 'log',
+      code: PUBLISH,
+      args: [CHANNEL, payload],
+      process,
+      request,
+    } as const;
+    const operation = history.call({ ...call, calledAtMs: time.now });
+    const settle = (_token: number, outcome: Outcome): void => {
+      operation.outcome = outcome;
+      operation.slotAtReturn = replica?.applier.applied ?? 0;
+      if (outcome === 0) this.acknowledged.push(payload);
+      else if (outcome instanceof Failure && outcome.kind === 'notDone')
+        requestCounts.set(process, Math.min(requestCounts.get(process) ?? 0, request - 1));
+      done(outcome);
+    };
+    replica?.clients.write(call.code, call.args, { settle }, 0);
+  }
+}
 
 class Listener implements Subscriber {
   /** The received messages, in order. */
@@ -29,20 +75,32 @@ class Listener implements Subscriber {
   readonly replica: AssembledReplica;
   /** Replies of `kv.get`. */
   readonly #cache = new Map<string, Outcome>();
+  readonly #machine: Machine;
+  readonly #publications: Publications;
+  /** The client is owed the messages from this number on. A starting replica takes no subscription. */
+  #owedFrom = Number.POSITIVE_INFINITY;
+  /** This many acknowledged messages have been checked. */
+  #checked = 0;
 
-  constructor(replica: AssembledReplica) {
+  constructor(machine: Machine, replica: AssembledReplica, publications: Publications) {
+    this.#machine = machine;
     this.replica = replica;
+    this.#publications = publications;
     replica.clients.broker.subscribe('channel', CHANNEL, this);
     replica.clients.broker.tracking.open(this, []);
   }
 
-  publish(payload: string): void {
+  publish(): string {
+    const { all, acknowledged } = this.#publications;
+    const payload = `m${all.size}`;
+    if (!this.replica.clients.availability.isStarting) this.#owedFrom = Math.min(this.#owedFrom, all.size);
+    all.set(payload, { number: all.size, acknowledged: acknowledged.length });
     this.outcomes.set(payload, undefined);
-    const settle = (_token: number, outcome: Outcome): void => {
+    this.#publications.send(this.#machine, payload, (outcome) => {
       if (this.outcomes.get(payload) !== undefined) throw new Violation(`AnsweredOnce: message ${payload}`);
       this.outcomes.set(payload, outcome);
-    };
-    this.replica.clients.publish({ isSharded: false, channel: CHANNEL, payload }, { settle }, 0);
+    });
+    return payload;
   }
 
   read(key: string): void {
@@ -72,6 +130,12 @@ class Listener implements Subscriber {
   receive({ payload }: ChannelMessage): void {
     if (this.heard.has(payload)) throw new Violation(`MessagesAtMostOnce: ${payload} came twice`);
     this.heard.add(payload);
+    const { all, acknowledged } = this.#publications;
+    for (const end = all.get(payload)?.acknowledged ?? 0; this.#checked < end; this.#checked += 1) {
+      const earlier = acknowledged[this.#checked] as string;
+      if (!this.heard.has(earlier) && (all.get(earlier)?.number ?? 0) >= this.#owedFrom)
+        throw new Violation(`SubscriberMissesNothing: ${payload} came, but ${earlier} did not`);
+    }
   }
 
   maySeeKeysOf(): boolean {
@@ -86,7 +150,9 @@ class Listener implements Subscriber {
    * The client stays subscribed, as if it had resubscribed immediately, because the order must also hold
    * across a gap.
    */
-  missedMessages(): void {}
+  missedMessages(): void {
+    this.#owedFrom = Number.POSITIVE_INFINITY;
+  }
 }
 
 export class Listeners {
@@ -94,13 +160,14 @@ export class Listeners {
   readonly #random: Random;
   readonly #servers: () => readonly Machine[];
   readonly #time: Time;
-  #published = 0;
+  readonly #publications: Publications;
   #last: string[] = [];
 
-  constructor(random: Random, servers: () => readonly Machine[], time: Time) {
+  constructor(random: Random, servers: () => readonly Machine[], log: RequestLog) {
     this.#random = random;
     this.#servers = servers;
-    this.#time = time;
+    this.#time = log.time;
+    this.#publications = new Publications(log);
   }
 
   get deliveries(): number {
@@ -111,7 +178,7 @@ export class Listeners {
     this.#time.schedule(this.#random.exponential(THINK_MEAN_MS), () => {
       for (const listener of this.#running()) {
         listener.read(this.#random.pick(CACHED_KEYS));
-        if (this.#random.chance(0.3)) this.#publish(listener);
+        if (this.#random.chance(0.3)) listener.publish();
       }
       if (this.#time.now < endMs) this.runUntil(endMs);
     });
@@ -119,7 +186,7 @@ export class Listeners {
 
   /** Once the faults have stopped, a message from each replica must reach all subscribers. */
   publishLast(): void {
-    this.#last = this.#running().map((listener) => this.#publish(listener));
+    this.#last = this.#running().map((listener) => listener.publish());
   }
 
   get fault(): string | undefined {
@@ -151,17 +218,11 @@ export class Listeners {
     }
   }
 
-  #publish(listener: Listener): string {
-    this.#published += 1;
-    const payload = `m${this.#published}`;
-    listener.publish(payload);
-    return payload;
-  }
-
   #running(): Listener[] {
-    return this.#servers().flatMap(({ replica }) => {
+    return this.#servers().flatMap((machine) => {
+      const { replica } = machine;
       if (replica === undefined) return [];
-      const listener = this.#listeners.get(replica) ?? new Listener(replica);
+      const listener = this.#listeners.get(replica) ?? new Listener(machine, replica, this.#publications);
       this.#listeners.set(replica, listener);
       return [listener];
     });

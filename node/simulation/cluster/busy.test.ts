@@ -4,7 +4,6 @@ import { test } from 'node:test';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
-import { Broker } from '../../src/pubsub/broker.ts';
 import type { AdminAnswer } from '../../src/replica/admin-api.ts';
 import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
@@ -160,22 +159,18 @@ test('a leader that shuts down while its followers are busy still transfers its 
   });
 });
 
-test('publishers wait for a busy follower, so that its subscribers miss nothing', (t) => {
-  const missed = t.mock.method(Broker.prototype, 'missedMessages');
-  const payload = 'x'.repeat(1024 * 1024);
+test('a busy follower does not delay publishers', () => {
+  const { code } = commandByName('PUBLISH') ?? assert.fail();
+  const payload = 'x'.repeat(1024);
   stories((story) => {
     const leader = story.leader();
     const [busy, idle] = story.cluster.machines.filter((machine) => machine !== leader);
     const outcomes: Outcome[] = [];
     const sink = { settle: (_token: number, outcome: Outcome) => void outcomes.push(outcome) };
-    missed.mock.resetCalls();
     busy?.liveness?.block(8_000, true);
     for (let token = 0; token < 8; token += 1)
-      idle?.process?.run(() =>
-        idle.replica?.clients.publish({ isSharded: false, channel: 'news', payload }, sink, token),
-      );
-    story.pass(8_000 + REPLACED_MS);
-    assert.equal(outcomes.filter((outcome) => !(outcome instanceof Failure)).length, 8);
-    assert.equal(missed.mock.callCount(), 0);
+      idle?.process?.run(() => idle.replica?.clients.write(code, ['news', payload], sink, token));
+    story.pass(7_000);
+    assert.deepEqual(outcomes, [0, 0, 0, 0, 0, 0, 0, 0]);
   });
 });

@@ -1,6 +1,7 @@
 /** Subscribers move between replicas while clients of all replicas publish numbered messages. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { commandByName } from '../../src/kv/execution/registry.ts';
 import { INTERNAL } from '../../src/kv/wrappers/internal-codes.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
@@ -14,6 +15,7 @@ import type { Machine } from '../machine/machine.ts';
 
 const SEEDS = THOROUGH ? 40 : 1;
 const CHANNEL = 'news';
+const PUBLISH = commandByName('PUBLISH')?.code ?? assert.fail();
 /** Replicas that are behind catch up from the log, because a snapshot would disconnect their subscribers. */
 const LONG_LOG = {
   windowBytes: 16 * 1024 * 1024,
@@ -39,9 +41,8 @@ class Story extends SmallStory {
       for (const { process, replica } of this.cluster.machines) {
         const number = this.published;
         this.published += 1;
-        const message = { isSharded: false, channel: CHANNEL, payload: String(number) };
         const settle = (_token: number, outcome: Outcome): void => void this.replies.set(number, outcome);
-        process?.run(() => replica?.clients.publish(message, { settle }, 0));
+        process?.run(() => replica?.clients.write(PUBLISH, [CHANNEL, String(number)], { settle }, 0));
       }
       this.pass(intervalMs);
     }
@@ -162,7 +163,7 @@ test('turning message logging on and off loses, repeats and reorders no message'
           const { logged } = broker;
           assert(
             !logged.isOn || (logged.position() !== position && logged.position().count > 0),
-            'SubscriberMissesNothing: a message bypassed the log',
+            'SubscriberMissesNothing: a message is not in the history',
           );
           position = logged.position();
           heard.push(Number(payload));
@@ -186,15 +187,11 @@ test('turning message logging on and off loses, repeats and reorders no message'
   }
 });
 
-test('messages bypass the log again a minute after the last subscriber behind a gateway has left', () => {
+test('message logging ends a minute after the last subscriber behind a gateway has left', () => {
   const story = new Story(1);
   const leader = story.leader();
-  const usesLog = (): boolean => {
-    const before = leader.replica?.applier.applied;
-    story.publishFor(500, 500);
-    return leader.replica?.applier.applied !== before;
-  };
-  assert.equal(usesLog(), false);
+  const isLogging = (): boolean | undefined => leader.replica?.clients.broker.logged.isOn;
+  assert.equal(isLogging(), false);
   const subscriber = new MovingSubscriber(
     story,
     story.cluster.machines.find((each) => each !== leader) as Machine,
@@ -202,7 +199,7 @@ test('messages bypass the log again a minute after the last subscriber behind a 
   story.pass(20_000);
   subscriber.leave();
   story.pass(50_000);
-  assert.equal(usesLog(), true);
+  assert.equal(isLogging(), true);
   story.pass(20_000);
-  assert.equal(usesLog(), false);
+  assert.equal(isLogging(), false);
 });

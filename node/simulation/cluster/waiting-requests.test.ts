@@ -1,7 +1,6 @@
 /** A request that waits behind other work gets its reply: it neither times out nor waits forever. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { decodeMessage } from '../../src/codec/message.ts';
 import { commandByName } from '../../src/kv/execution/registry.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
@@ -12,7 +11,6 @@ import { SmallStory } from '../small-story.ts';
 import type { Machine } from '../machine/machine.ts';
 
 const STORIES = THOROUGH ? 3 : 1;
-const MESSAGE = { isSharded: false, channel: 'news', payload: 'text' };
 const IGNORED: ReplySink = { settle: () => undefined };
 
 function stories(tell: (story: SmallStory, follower: Machine) => void): void {
@@ -26,53 +24,29 @@ function stories(tell: (story: SmallStory, follower: Machine) => void): void {
   }
 }
 
-function send({ process, replica }: Machine, name: 'GET' | 'DEL' | 'PUBLISH', sink: ReplySink): void {
+function send({ process, replica }: Machine, name: 'GET' | 'DEL', sink: ReplySink): void {
   const { access, code } = commandByName(name) ?? assert.fail(name);
-  process?.run(() => {
-    if (name === 'PUBLISH') replica?.clients.publish(MESSAGE, sink, 1);
-    else replica?.clients[access](code, ['key'], sink, 1);
-  });
+  process?.run(() => replica?.clients[access](code, ['key'], sink, 1));
 }
 
-for (const load of ['GET', 'PUBLISH'] as const) {
-  test(`requests that have waited behind ${load} do not time out, although the log is idle`, () => {
-    stories((story, follower) => {
-      for (let passedMs = 0; passedMs < 3_000; passedMs += 100) {
-        send(follower, load, IGNORED);
-        story.pass(100);
-      }
-      const outcomes: Outcome[] = [];
-      const sink: ReplySink = {
-        settle: (_token, outcome) => void outcomes.push(outcome),
-        sinceMs: () => -60_000,
-      };
-      for (const name of ['GET', 'PUBLISH', 'DEL'] as const) send(follower, name, sink);
-      story.pass(1_000);
-      assert.equal(outcomes.length, 3);
-      assert.deepEqual(
-        outcomes.filter((outcome) => outcome instanceof Failure),
-        [],
-      );
-    });
-  });
-}
-
-test('a message whose broadcast does not reach its publisher is answered while writes continue', (t) => {
+test('requests that have waited behind reads do not time out, although the log is idle', () => {
   stories((story, follower) => {
-    const { router } = follower.replica ?? assert.fail();
-    const deliver = router.frame.bind(router);
-    let lost = 0;
-    t.mock.method(router, 'frame', (...[peer, bytes]: Parameters<typeof deliver>) => {
-      if (lost === 0 && decodeMessage(bytes).kind === 'published') lost += 1;
-      else deliver(peer, bytes);
-    });
-    const outcomes: Outcome[] = [];
     for (let passedMs = 0; passedMs < 3_000; passedMs += 100) {
-      if (passedMs < 200) send(follower, 'PUBLISH', { settle: (_, outcome) => void outcomes.push(outcome) });
-      send(follower, 'DEL', IGNORED);
+      send(follower, 'GET', IGNORED);
       story.pass(100);
     }
-    assert.deepEqual([lost, outcomes], [1, [0, 0]]);
+    const outcomes: Outcome[] = [];
+    const sink: ReplySink = {
+      settle: (_token, outcome) => void outcomes.push(outcome),
+      sinceMs: () => -60_000,
+    };
+    for (const name of ['GET', 'DEL'] as const) send(follower, name, sink);
+    story.pass(1_000);
+    assert.equal(outcomes.length, 2);
+    assert.deepEqual(
+      outcomes.filter((outcome) => outcome instanceof Failure),
+      [],
+    );
   });
 });
 

@@ -1,68 +1,13 @@
 /** Mutants of pub/sub and client-side caching. */
 import type { Mutant } from './mutant.ts';
 
-const QUEUE = 'src/pubsub/delivery-queue.ts';
-
 export const MESSAGE_MUTANTS: readonly Mutant[] = [
   {
-    name: 'message delivered before its slot',
-    file: QUEUE,
-    replace: 'batch.slot > this.#log.applied &&',
-    by: 'false &&',
-    why: 'replicas order the message differently relative to the messages in the log',
-  },
-  {
-    name: 'message delivered though it is late',
-    file: QUEUE,
-    replace: 'if (isLate || ',
-    by: 'if (',
-    why: 'the message follows a logged message here, but precedes it on other replicas',
-    // The batch must be overtaken by a chosen slot with a message, and by no other batch.
-    seenBy: {
-      file: 'src/pubsub/delivery-queue.test.ts',
-      name: 'a late batch is dropped only if a message of a later slot has been delivered',
-    },
-  },
-  {
-    name: 'message passed on each time it comes',
-    file: 'src/pubsub/sequencer.ts',
-    replace: 'this.#numbers.set(batch.process, batch.number);',
-    by: '',
-    why: 'a resent batch is delivered twice',
-  },
-  {
-    // The leader must fail after a broadcast that reached a subscriber, but not the publisher's replica.
-    name: 'message sent again to the next leader',
-    file: 'src/replica/pubsub/pending-messages.ts',
-    replace: 'else this.#endBatch(0);',
-    by: 'else this.#inFlight = undefined;',
-    why: 'some subscribers have already received the message from the first leader',
-    seenBy: {
-      file: 'src/replica/pubsub/pending-messages.test.ts',
-      name: 'an unconfirmed message is not sent to the next leader, and reports no receivers',
-    },
-  },
-  {
-    name: 'message accepted after its shard channel has moved',
+    name: 'subscriber kept across a snapshot of a peer',
     file: 'src/pubsub/broker.ts',
-    replace: 'if (this.#hasMoved(message)) return new NotOwned(keySlot(message.channel));',
-    by: '',
-    why: 'the publisher counts subscribers that have been told to leave, and never get the message',
-    seenBy: {
-      file: 'src/replica/pubsub/pending-messages.test.ts',
-      name: 'a message that a split has overtaken is redirected, and reaches no subscriber here',
-    },
-  },
-  {
-    name: 'message bypasses the log while logging is on',
-    file: 'src/replica/pubsub/message-relay.ts',
-    replace: 'if (logged.isOn) return this.#pending.cancelled(batch);',
-    by: '',
-    why: 'the message is in no history, so a subscriber that moves misses it',
-    seenBy: {
-      file: 'simulation/cluster/resumable-subscribers.test.ts',
-      name: 'turning message logging on and off loses, repeats and reorders no message',
-    },
+    replace: 'this.tracking.invalidateAll();\n    this.missedMessages();',
+    by: 'this.tracking.invalidateAll();',
+    why: 'the subscriber is not told of the messages in the slots that the snapshot skips',
   },
   {
     name: 'subscriber resumed across a gap',

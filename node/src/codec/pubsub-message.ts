@@ -15,8 +15,8 @@ export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'shard', 'redirect', 'g
 export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
 
 /**
- * Pub/sub messages from one replica's clients, sent to the leader of `ballot`. Numbers increase within a
- * process.
+ * Pub/sub messages that a replica of release 0.6.0 sends to the leader of `ballot`, around the log. See
+ * `replica/pubsub/older-publishers.ts`.
  */
 export interface MessageBatch {
   readonly ballot: Ballot;

@@ -22,7 +22,7 @@ const ROWS: readonly Row[] = [
   ],
   [
     'paxoskv_pubsub_unconfirmed_total',
-    'Pub/sub messages published on this replica but not confirmed by the leader; they may have been lost',
+    'Pub/sub messages published on this replica whose outcome is unknown; they may have been lost',
     ({ counts }) => counts.unconfirmed,
   ],
   [

@@ -20,11 +20,6 @@ export class PausableClock {
     return this.#nowMs;
   }
 
-  /** The real time since any peer last sent a pulse. */
-  get sincePulseMs(): number {
-    return this.#realMs - this.#pulseAtMs;
-  }
-
   /** `realMs` is the monotonic time, and must not decrease. */
   advanceTo(realMs: number): void {
     const fromMs = Math.max(this.#realMs, this.#pulseAtMs + this.#gapMsMax);

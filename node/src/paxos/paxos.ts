@@ -193,11 +193,6 @@ export class Paxos {
     return this.leader !== undefined && this.#leaderStickiness.isLeaderBusy(this.#nowMs);
   }
 
-  /** True while any peer has recently reported being busy. */
-  get hasBusyPeer(): boolean {
-    return this.#pausableClock.sincePulseMs < this.#timing.electionMinMs;
-  }
-
   /** The peers that have recently reported being busy. */
   get busyPeers(): ReplicaId[] {
     return this.#pausableClock.pulsedWithin(this.#timing.electionMinMs);

@@ -23,7 +23,7 @@ class ShardReplica {
     this.broker = new Broker(
       this.store,
       { send: () => false, nowMs: () => 0, wake: () => undefined },
-      { position: this.#position, isReplaying: () => false, delivered: () => undefined },
+      { position: this.#position, isReplaying: () => false },
     );
     state.shard = new OwnedSlots(ownership, false);
     this.broker.noteOwnershipChange();

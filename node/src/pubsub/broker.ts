@@ -3,10 +3,8 @@
  * invalidations. All Redis ports share one broker.
  */
 import { SUBSCRIPTION_KINDS, type SubscriptionKind } from '../codec/pubsub-message.ts';
-import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
+import { type ChannelMessage, TOPIC_KINDS } from '../kv/keyspace/channel-message.ts';
 import type { Effect } from '../kv/database/changes/effects.ts';
-import { NotOwned } from '../kv/sharding/refusals.ts';
-import { keySlot } from '../../lib/redis/key-slot.ts';
 import type { OwnedSlots } from '../kv/sharding/owned-slots.ts';
 import { eventClassesOf } from '../kv/state/event-classes.ts';
 import { type RelayGap, relayGapsOf } from '../kv/state/relay-cursors.ts';
@@ -26,15 +24,13 @@ import { NOTIFICATION_PREFIXES, UNLOGGED_PREFIXES } from './unlogged-channels.ts
 
 /** The log, as a source of messages. */
 export interface MessageLog {
-  /** While a command runs, `applied` is the slot of that command. */
+  /** While a command runs, `historySlot` is the slot of that command. */
   readonly position: HistoryPosition & { readonly isPrimary: boolean };
   /**
    * True until the replica has caught up after startup. An earlier process may already have delivered the
    * messages of the slots that are being applied.
    */
   isReplaying(): boolean;
-  /** Called when a subscriber has received a message from the current slot. */
-  delivered(): void;
 }
 
 export class Broker {
@@ -118,7 +114,7 @@ export class Broker {
   }
 
   noteOwnershipChange(): void {
-    // Subscribers behind gateways follow their shard channels. Messages are logged while there are any.
+    // Subscribers behind gateways follow their shard channels. Logging is on while there are any.
     if (this.logged.isOn) this.moves.note();
     this.#review();
   }
@@ -135,24 +131,15 @@ export class Broker {
     this.#review();
   }
 
-  /** Returns true if a client of this replica has received the message. */
-  deliver(message: ChannelMessage): boolean {
-    if (this.#hasMoved(message)) return false;
-    const deliveries = this.subscriptions.deliver(message);
+  deliver(message: ChannelMessage): void {
     this.counts.messages += 1;
-    this.counts.deliveries += deliveries;
-    return deliveries > 0;
+    this.counts.deliveries += this.subscriptions.deliver(message);
   }
 
-  /** Returns the publisher's reply. Call it at the message's position among the slots of the log. */
-  replyTo(message: ChannelMessage): number | NotOwned {
-    if (this.#hasMoved(message)) return new NotOwned(keySlot(message.channel));
-    return this.subscriptions.receivers(message);
-  }
-
-  /** A split has overtaken the message. Its subscribers are leaving, so it must follow them. */
-  #hasMoved({ isSharded, channel }: ChannelMessage): boolean {
-    return isSharded && this.#store.state.shard?.ownsKey(channel) === false;
+  /** Another cluster may now accept messages. The subscribers behind gateways follow it. */
+  leavePrimaryRole(): void {
+    for (const subscriber of this.subscriptions.allLocal(TOPIC_KINDS))
+      if (subscriber.seesAllShards !== true) subscriber.missedMessages();
   }
 
   missedMessages(): void {
@@ -248,7 +235,7 @@ export class Broker {
     if (isSilent && !this.logged.isOn) return;
     for (const message of messages ?? messagesOf(effects, classes)) {
       this.logged.record(message);
-      if (!isSilent && this.deliver(message)) this.#log.delivered();
+      if (!isSilent) this.deliver(message);
     }
     // An overflow spares the messages that the command has published.
     if (classes !== '' && hasOverflowed(effects))

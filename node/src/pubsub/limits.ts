@@ -6,14 +6,8 @@ const MIB = 1024 * KIB;
 export const FRAME_LIST_BYTES = 256 * KIB;
 /** An unacknowledged frame is resent after this time, like the frames of consensus. */
 export const REPEAT_MS = 300;
-/** A peer that acknowledges nothing for this long no longer delays `SUBSCRIBE` or `PUBLISH`. */
+/** A peer that acknowledges nothing for this long no longer delays `SUBSCRIBE`. */
 export const SLOW_PEER_MS = 1_000;
-/** The unacknowledged bytes that the leader may have in flight to a peer. Beyond this, publishers wait. */
-export const UNCONFIRMED_BYTES_MAX = 4 * MIB;
-/**
- * The limit for the messages that wait in a replica for the leader, and for those that wait for their slot.
- */
-export const WAITING_MESSAGES_BYTES_MAX = 64 * MIB;
 /**
  * The limit for a client's unread pushes. It is Redis's hard limit for subscribers, and twice the largest
  * message.

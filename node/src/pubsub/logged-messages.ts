@@ -1,6 +1,6 @@
 /**
- * While gateways have subscribers, message logging is on: every message goes through the log, and each
- * replica keeps the most recent ones. This class follows that setting, and keeps the history.
+ * While gateways have subscribers, message logging is on: each replica keeps the most recent
+ * messages. This class follows that setting, and keeps the history.
  *
  * The history includes *events*, or keyspace notifications. Replicas derive the same events, unless a command
  * has too many, which they need not agree on. Such a slot counts as lost for the readers of events, and the
@@ -9,8 +9,7 @@
 import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { ClusterState } from '../kv/state/cluster-state.ts';
 import { messageLoggingOf } from '../kv/state/message-logging.ts';
-import { BALLOT_NONE, type Slot } from '../paxos/ballot.ts';
-import type { LogPosition } from './delivery-queue.ts';
+import type { Slot } from '../paxos/ballot.ts';
 import { isUnloggedChannel } from './unlogged-channels.ts';
 import { POSITION_UPDATE_MS } from './limits.ts';
 import { isBefore, MessageHistory, type MessagePosition, type RecordedMessage } from './message-history.ts';
@@ -20,8 +19,8 @@ const PUBLISHED_STRIDE = 2 ** 26;
 
 type State = Pick<ClusterState, 'definitions' | 'rules'>;
 
-export interface HistoryPosition extends LogPosition {
-  /** Like `applied`, but equal on a primary and its standbys, so that subscribers can move between them. */
+export interface HistoryPosition {
+  /** Like the applied slot, but equal on a primary and its standbys, so that subscribers can move there. */
   readonly historySlot: Slot;
 }
 
@@ -45,7 +44,6 @@ export class LoggedMessages {
   /** The last slot of which some events were not recorded. */
   #lostEventsSlot: Slot = -1;
   #isOn = false;
-  #unchangedSince: LogPosition = { applied: 0, epoch: BALLOT_NONE };
   #advancedAtMs = 0;
   #advancedAtBytes = 0;
 
@@ -66,11 +64,6 @@ export class LoggedMessages {
   /** Whether the history lacks events of the current slot, so that its later ones have no position. */
   get hasLostEvents(): boolean {
     return this.#lostEventsSlot === this.#log.historySlot;
-  }
-
-  /** Before this point in the log, `isOn` may have had another value. */
-  get unchangedSince(): LogPosition {
-    return this.#unchangedSince;
   }
 
   /** Sets the size of each of the two histories. */
@@ -95,7 +88,7 @@ export class LoggedMessages {
   restart(state: State): void {
     this.#state = state;
     const logging = messageLoggingOf(state.definitions);
-    if (logging !== undefined) this.#set(logging === 'on');
+    if (logging !== undefined) this.#isOn = logging === 'on';
     this.#all.reach(this.#log.historySlot + 1);
     this.#all.clear();
     this.#published.copyLast(this.#all);
@@ -105,7 +98,7 @@ export class LoggedMessages {
   review(): void {
     const isOn = messageLoggingOf(this.#state.definitions) === 'on';
     if (isOn === this.#isOn) return;
-    this.#set(isOn);
+    this.#isOn = isOn;
     this.recordGap();
     for (const reader of this.readers) reader.missedMessages();
   }
@@ -150,10 +143,5 @@ export class LoggedMessages {
 
   #publishedStride(): number {
     return this.#state.rules.logsNotifications ? PUBLISHED_STRIDE : 1;
-  }
-
-  #set(isOn: boolean): void {
-    this.#isOn = isOn;
-    this.#unchangedSince = { applied: this.#log.applied, epoch: this.#log.epoch };
   }
 }

@@ -23,7 +23,7 @@ class Replica {
   readonly broker = new Broker(
     this.store,
     { send: () => false, nowMs: () => 0, wake: () => undefined },
-    { position: this.position, isReplaying: () => false, delivered: () => undefined },
+    { position: this.position, isReplaying: () => false },
   );
 
   constructor(version = VERSION) {

@@ -19,6 +19,13 @@ export interface Subscriber {
   missedMessages(): void;
 }
 
+const ignore = (): void => undefined;
+
+/** Returns a subscriber that stands for no client, and serves only to be counted. */
+export function placeholder(): Subscriber {
+  return { receive: ignore, invalidate: ignore, missedMessages: ignore };
+}
+
 interface Topic {
   /** Undefined until a client of this replica subscribes. */
   local: Set<Subscriber> | undefined;

@@ -92,11 +92,12 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   const clients = buildClientService(options, turn, layers);
   const { core, peerQueries } = base;
   const { proposer, relay, memoryAgreement } = requests;
-  state.replication.onChange(() => {
+  state.replication.onChange(({ from }) => {
+    if (from === 'primary' && !applier.isPrimary) relay.broker.leavePrimaryRole();
     proposer.noteRoleChange();
     clients.noteRoleChange();
   });
-  state.replication.onOwnershipChange((change) => relay.noteOwnershipChange(change));
+  state.replication.onOwnershipChange(() => relay.broker.noteOwnershipChange());
   const gatewayExpiry = new GatewayExpiry({ core, log, sessions: clients.sessions, applier, observe });
   const loop: Replica = buildLoop(options, layers, clients, gatewayExpiry);
   return {
@@ -183,7 +184,7 @@ function buildClientService(
     pendingReads,
     waitingReads,
     staleReads,
-    relay,
+    broker: relay.broker,
     flow,
     statusReporter,
   });

@@ -3,7 +3,6 @@
  * wake the loop. The loop calls the other methods in each turn to run reads and to enforce deadlines.
  */
 import type { Observer } from '../events/replica-events.ts';
-import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import type { Store } from '../kv/store.ts';
 import type { ReadReady } from '../paxos/message.ts';
@@ -17,7 +16,6 @@ import type { Readiness } from './health/readiness.ts';
 import type { StatusReporter } from './status/status.ts';
 import { LEADERLESS_GRACE_MS, READ_WORK_MAX } from './limits.ts';
 import type { FlowControl } from '../flow/flow-control.ts';
-import type { MessageRelay } from './pubsub/message-relay.ts';
 import { NO_LEADER } from './quorum-failures.ts';
 import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
@@ -48,7 +46,7 @@ export interface ClientServiceOptions {
   readonly pendingReads: PendingReads;
   readonly waitingReads: WaitingReads;
   readonly staleReads: StaleReads;
-  readonly relay: Pick<MessageRelay, 'publish' | 'broker' | 'pending' | 'awaitsChanges'>;
+  readonly broker: Broker;
   readonly flow: FlowControl;
   readonly statusReporter: StatusReporter;
 }
@@ -64,7 +62,7 @@ export class ClientService implements ReplicaApi {
 
   constructor(options: ClientServiceOptions) {
     this.#options = options;
-    this.broker = options.relay.broker;
+    this.broker = options.broker;
     this.availability = options.availability;
     this.admission = options.flow;
     this.pendingPops = options.admission.waitingClients.pendingPops;
@@ -98,13 +96,6 @@ export class ClientService implements ReplicaApi {
 
   readStale(code: number, args: readonly string[], sink?: ReplySink, token?: number): Outcome {
     return this.#options.staleReads.read(code, args, sink, token);
-  }
-
-  publish(message: ChannelMessage, sink: ReplySink, token: number): void {
-    if (this.#options.lifecycle.isClosed) return this.#refuse(sink, token);
-    const { flow, relay } = this.#options;
-    flow.noteSubmitted(flow.reads, [message.payload]);
-    relay.publish(message, sink, token);
   }
 
   get staleness(): Staleness {
@@ -146,10 +137,10 @@ export class ClientService implements ReplicaApi {
 
   /** True while a client would notice a delay in applying the log. */
   get awaitsChanges(): boolean {
-    const { pendingWrites, pendingReads, admission, waitingReads, staleReads, relay } = this.#options;
+    const { pendingWrites, pendingReads, admission, waitingReads, staleReads } = this.#options;
     const requests =
       pendingWrites.count + pendingReads.count + admission.waitingClients.count + waitingReads.count;
-    return requests > 0 || staleReads.isInUse || relay.awaitsChanges;
+    return requests > 0 || staleReads.isInUse || this.broker.hasListeners;
   }
 
   /**
@@ -202,13 +193,11 @@ export class ClientService implements ReplicaApi {
 
   /** Fails the requests that cannot proceed for lack of a leader, a quorum, progress or a served version. */
   expireRequests(nowMs: number): void {
-    const { pendingWrites, pendingReads, relay, core, flow } = this.#options;
+    const { pendingWrites, pendingReads, core, flow } = this.#options;
     const { lateBeforeMs } = flow.stalls;
     pendingWrites.expire(lateBeforeMs);
-    relay.pending.expire(lateBeforeMs);
     if (pendingReads.count > 0) pendingReads.expire(lateBeforeMs);
     const { versionRefusal } = this.#options.readiness;
-    if (versionRefusal !== undefined) relay.pending.expire(Infinity);
     this.#leaderlessSinceMs = core.leader === undefined ? (this.#leaderlessSinceMs ?? nowMs) : undefined;
     const isLeaderless = nowMs - (this.#leaderlessSinceMs ?? nowMs) >= LEADERLESS_GRACE_MS;
     const reason = isLeaderless ? NO_LEADER : versionRefusal;

@@ -20,11 +20,9 @@ export interface FlowMonitorOptions {
     | 'lastHeard'
     | 'configurations'
     | 'waitsForBusyPeer'
-    | 'hasBusyPeer'
   >;
   readonly pendingWrites: { readonly count: number };
   readonly pendingReads: { readonly count: number; readonly executed: number; readonly hasRunnable: boolean };
-  readonly relay: { readonly pending: { readonly deliveredBatches: number; readonly cost: number } };
   readonly proposer: { readonly forwardedCount: number };
   readonly applier: Pick<Applier, 'applied' | 'isWithinSlot'>;
   readonly links: Pick<Links, 'roundTripMs'>;
@@ -112,17 +110,13 @@ export class FlowMonitor {
   }
 
   /**
-   * Reads and messages do not advance the log, so serving them is progress too. It does not count while a
-   * write waits, because reads still succeed when the disks have stalled. Messages may wait for any
-   * busy replica, so that its subscribers miss none.
+   * Reads do not advance the log, so serving them is progress too. It does not count while a write waits,
+   * because reads still succeed when the disks have stalled.
    */
   #servesOnlyReaders(): boolean {
-    const { core, pendingWrites, pendingReads, relay } = this.#options;
-    const served = pendingReads.executed + relay.pending.deliveredBatches;
-    const isServing =
-      served > this.#servedAtReview ||
-      pendingReads.hasRunnable ||
-      (relay.pending.cost > 0 && core.hasBusyPeer);
+    const { pendingWrites, pendingReads } = this.#options;
+    const served = pendingReads.executed;
+    const isServing = served > this.#servedAtReview || pendingReads.hasRunnable;
     this.#servedAtReview = served;
     return isServing && pendingWrites.count === 0 && this.#flow.writes.length === 0;
   }

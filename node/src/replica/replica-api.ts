@@ -15,7 +15,6 @@ import type {
 } from '../../lib/admin-api/replication.ts';
 import type { Ownership, SplitTarget } from '../../lib/sharding/ownership.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
-import type { ChannelMessage } from '../kv/keyspace/channel-message.ts';
 import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
 import type { Addresses } from '../paxos/configuration.ts';
@@ -198,13 +197,8 @@ export interface ReplicaApi {
   readonly appliedRules: Rules;
   readonly appliedRevision: number;
   readonly pendingPops: Pick<PendingPops, 'isEmpty' | 'involves' | 'after'>;
-  /**
-   * Sends a message to the subscribers on all replicas, bypassing the log. Replies with the number of
-   * subscribers once the message has been delivered here.
-   */
-  publish(message: ChannelMessage, sink: ReplySink, token: number): void;
   readonly broker: Broker;
-  /** A server asks here before each call of `write`, `read` or `publish`. */
+  /** A server asks here before each call of `write` or `read`. */
   readonly admission: Admission;
   status(): ReplicaStatus;
   /** This is much cheaper than `status`. */

@@ -1,5 +1,5 @@
 /**
- * Whether all pub/sub messages go through the log, as they do while gateways have subscribers
+ * Whether the replicas keep a history of pub/sub messages, as they do while gateways have subscribers
  * (`pubsub/logged-messages.ts`). It is stored as a setting, so it is part of the digest and of snapshots.
  */
 import { type Definitions, LIMIT_PREFIX, type ReadonlyDefinitions } from './definitions.ts';

@@ -70,7 +70,7 @@ export const INTERNAL = {
   /** The subscriber counts that the leader proposes, and `PUBSUB` in a script: see `commands/pubsub`. */
   subscribers: 250,
   pubsub: 610,
-  /** Sends all pub/sub messages through the log: see `state/message-logging.ts`. */
+  /** Makes the replicas keep a history of pub/sub messages: see `state/message-logging.ts`. */
   logMessages: 251,
   publish: 252,
   /** Publishes the messages of another shard: see `state/relay-cursors.ts`. */

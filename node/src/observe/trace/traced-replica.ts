@@ -251,10 +251,6 @@ class TracedReplica implements ReplicaApi {
     else this.#replica.read(code, args, this.#tracing, traced);
   }
 
-  publish(...request: Parameters<ReplicaApi['publish']>): void {
-    this.#replica.publish(...request);
-  }
-
   get broker(): ReplicaApi['broker'] {
     return this.#replica.broker;
   }

@@ -37,7 +37,6 @@ function follower(batches: number, values: readonly string[], changeMs: number) 
     {
       applier,
       pendingWrites: new PendingWrites(1),
-      deliveries: { deliverDue: () => undefined },
       pacer: { noteApplied: () => undefined },
       backlogBytesMax: BACKLOG_BYTES_MAX,
       clock: { nowMs: () => applier.store.state.revision * changeMs, clockMs: () => 0 },

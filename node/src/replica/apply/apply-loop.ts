@@ -1,5 +1,5 @@
 /**
- * Applies a limited amount of the chosen entries in each turn, so that reads and messages can run in between.
+ * Applies a limited amount of the chosen entries in each turn, so that reads can run in between.
  * It can pause between two commands, and between the steps of a long write. Reads see nothing of such a write
  * until it is complete.
  */
@@ -7,7 +7,6 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { type Entry, valueBytes } from '../../paxos/entry.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
-import type { DeliveryQueue } from '../../pubsub/delivery-queue.ts';
 import type { Applier } from './applier.ts';
 import {
   APPLY_MS_MAX,
@@ -40,7 +39,6 @@ export type TraceHook = (core: Pick<Paxos, 'window' | 'durableThrough' | 'chosen
 export interface ApplyLoopOptions {
   readonly applier: Applier;
   readonly pendingWrites: PendingWrites;
-  readonly deliveries: Pick<DeliveryQueue, 'deliverDue'>;
   /** Called at the end of a slot that asks for a content check. */
   readonly beginCheck?: () => void;
   /** Called at the end of every slot. */
@@ -123,7 +121,6 @@ export class ApplyLoop {
     this.#appliedBytes = 0;
     let commands = 0;
     while (applier.applied < chosen && !this.#isTurnOver()) {
-      this.#options.deliveries.deliverDue();
       const wasWithinSlot = applier.isWithinSlot;
       commands += this.#applyNext();
       // Completing a paused slot also ends the turn, because snapshots can only begin between slots.

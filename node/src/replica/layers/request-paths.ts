@@ -45,7 +45,7 @@ export function buildRequestPaths(
   const { core, peerQueries, timeKeeper, readiness, lifecycle } = base;
   const readGuard = new ReadGuard(readFailed);
   const pendingReads = new PendingReads(Math.floor(random() * 2 ** 46), readGuard, pendingWrites.costs);
-  const queues: LaterQueues = { heldWrites: { cost: 0 }, messages: { cost: 0 } };
+  const queues: LaterQueues = { heldWrites: { cost: 0 } };
   const flow = buildFlowControl(options, pendingReads, queues);
   const restartGuard = new RestartGuard({ core, applier, peerQueries, clock, observe, standbyNewsMs });
   const servingGate = new ServingGate(wake);
@@ -77,7 +77,6 @@ export function buildRequestPaths(
   });
   const relay = buildRelay(options, wake, base, admission);
   queues.heldWrites = admission.heldWrites;
-  queues.messages = relay.pending;
   const { memoryAgreement, proposer } = buildProposer(options, wake, base, flow, relay);
   return {
     availability,
@@ -91,7 +90,7 @@ export function buildRequestPaths(
     staleReads: new StaleReads(core, applier, readiness, { clock, random, time: timeKeeper, readFailed }),
     relay,
     flow,
-    flowMonitor: buildFlowMonitor(options, base, { flow, pendingReads, relay, proposer }),
+    flowMonitor: buildFlowMonitor(options, base, { flow, pendingReads, proposer }),
   };
 }
 
@@ -117,19 +116,18 @@ function buildAvailability(
 }
 
 function buildRelay(
-  { self, incarnation, applier, clock, memory }: ReplicaOptions,
+  { applier, clock, memory }: ReplicaOptions,
   wake: Turn['wake'],
-  { core, outbox, readiness, connected }: Base,
+  { core, outbox, readiness, connected, versionUpgrade }: Base,
   admission: WriteAdmission,
 ): MessageRelay {
   return new MessageRelay(core, outbox, {
-    self,
-    incarnation,
     applier,
     clock,
     memory,
     readiness,
     connected,
+    supports: versionUpgrade.supports,
     wake,
     write: (code, args, sink, token) => admission.write(code, args, sink, token),
   });
@@ -138,13 +136,12 @@ function buildRelay(
 function buildFlowMonitor(
   { pendingWrites, applier, links, clock }: ReplicaOptions,
   { core, outbox, connected, watchdog }: Base,
-  { flow, pendingReads, relay, proposer }: Pick<RequestPaths, 'flow' | 'pendingReads' | 'relay' | 'proposer'>,
+  { flow, pendingReads, proposer }: Pick<RequestPaths, 'flow' | 'pendingReads' | 'proposer'>,
 ): FlowMonitor {
   return new FlowMonitor(flow, {
     core,
     pendingWrites,
     pendingReads,
-    relay,
     proposer,
     applier,
     links,
@@ -193,7 +190,6 @@ function buildProposer(
 /** The queues that flow control bounds, but that are built after it because they depend on it. */
 interface LaterQueues {
   heldWrites: { readonly cost: number };
-  messages: { readonly cost: number };
 }
 
 function buildFlowControl(
@@ -206,7 +202,7 @@ function buildFlowControl(
     writesInFlight: () => pendingWrites.cost + queues.heldWrites.cost,
     writeBytesInFlight: () =>
       pendingWrites.bytes + REQUEST_BYTES * pendingWrites.count + COST_BYTES * queues.heldWrites.cost,
-    readsInFlight: () => pendingReads.cost + queues.messages.cost,
+    readsInFlight: () => pendingReads.cost,
     costs: pendingWrites.costs,
     // The log has to hold the flow control windows of several replicas at once.
     get windowBytesMax() {

@@ -101,7 +101,7 @@ export function buildStateKeeping(
 function buildApplyLoop(
   options: ReplicaOptions,
   { core }: Base,
-  { proposer, relay, flow }: RequestPaths,
+  { proposer, flow }: RequestPaths,
   {
     snapshots,
     contentChecks,
@@ -114,7 +114,6 @@ function buildApplyLoop(
   return new ApplyLoop(core, proposer, snapshots, {
     applier,
     pendingWrites,
-    deliveries: relay.deliveries,
     beginCheck: () => contentChecks.begin(),
     endSlot: () => replication.review(),
     pacer: flow.pacer,

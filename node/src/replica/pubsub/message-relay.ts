@@ -1,137 +1,79 @@
 /**
- * Carries a message from `PUBLISH` to the subscribers on all replicas, bypassing the log:
- *
- *     PendingMessages ──publish──► leader's Sequencer ──published──► every DeliveryQueue ──► Broker
- *
- * While message logging is on, `PendingMessages` writes to the log instead.
+ * Connects the broker to the log, which carries every message, and to the peers, with which it exchanges
+ * subscriber counts and invalidations.
  */
-import type { Published, PubSubMessage } from '../../codec/pubsub-message.ts';
-import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
+import type { PubSubMessage } from '../../codec/pubsub-message.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { type ReplicaId, sameBallot } from '../../paxos/ballot.ts';
 import type { Event } from '../../paxos/message.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { Broker } from '../../pubsub/broker.ts';
-import { DeliveryQueue, precedes, type Recipient } from '../../pubsub/delivery-queue.ts';
 import { LOGGING_UNUSED_MS, OUTGOING_BYTES_MAX } from '../../pubsub/limits.ts';
 import type { Peers } from '../../pubsub/peers.ts';
-import { Sequencer } from '../../pubsub/sequencer.ts';
 import type { Outbox } from '../peers/outbox.ts';
-import { PendingMessages } from './pending-messages.ts';
 import type { Readiness } from '../health/readiness.ts';
-import type { OwnershipChange, ReplicaApi, ReplySink } from '../replica-api.ts';
+import type { ReplicaApi } from '../replica-api.ts';
 import type { ReplicaOptions } from '../replica-options.ts';
+import { OlderPublishers } from './older-publishers.ts';
 
-export interface RelayOptions extends Pick<
-  ReplicaOptions,
-  'self' | 'incarnation' | 'applier' | 'clock' | 'memory'
-> {
+export interface RelayOptions extends Pick<ReplicaOptions, 'applier' | 'clock' | 'memory'> {
   readonly readiness: Readiness;
   readonly connected: ReadonlySet<ReplicaId>;
+  /** Returns the highest cluster version that a connected peer supports. */
+  readonly supports: (peer: ReplicaId) => number;
   readonly wake: () => void;
   readonly write: ReplicaApi['write'];
 }
 
 export class MessageRelay {
   readonly broker: Broker;
-  readonly deliveries: DeliveryQueue;
   readonly #core: Paxos;
   readonly #options: RelayOptions;
-  readonly #peers: Peers;
-  readonly #pending: PendingMessages;
-  /** The sequencer of the last ballot in which this process was the leader. */
-  #sequencer: Sequencer | undefined;
+  readonly #olderPublishers: OlderPublishers;
   /** The broker's message count at the end of the last turn. */
   #messagesSeen = 0;
   /** Since when this replica has been the leader while message logging was on for no subscriber. */
   #loggingUnusedSinceMs: number | undefined;
 
   constructor(core: Paxos, outbox: Outbox, options: RelayOptions) {
-    const { self, applier, clock, memory, readiness, wake } = options;
+    const { applier, clock, memory, readiness, wake, write } = options;
     this.#core = core;
     this.#options = options;
-    this.#peers = {
-      send: (peer, message) => {
-        if (peer !== self) return outbox.send(peer, message);
-        this.receive(self, message);
-        return true;
-      },
+    const peers: Peers = {
+      send: (peer, message) => outbox.send(peer, message),
       nowMs: () => clock.nowMs(),
       wake,
     };
-    this.broker = new Broker(applier.store, this.#peers, {
+    this.broker = new Broker(applier.store, peers, {
       position: applier,
       isReplaying: () => !readiness.wasCaughtUp,
-      delivered: () => this.deliveries.noteMessageFromLog(),
     });
     const { tracking, logged, outgoing } = this.broker;
     logged.limitTo(memory.messagesBytes / 2);
     outgoing.limitTo(Math.min(OUTGOING_BYTES_MAX, memory.historyBytes / 2));
     tracking.bytesMax = Math.min(tracking.bytesMax, memory.clientsBytes / 2);
-    this.#pending = new PendingMessages(options.incarnation, this.#peers, this.broker, options.write);
-    const recipient: Recipient = {
-      deliver: (batch) => this.#deliver(batch),
-      missed: () => this.broker.missedMessages(),
-    };
-    this.deliveries = new DeliveryQueue(applier, this.#peers, recipient, 2 * memory.logBytes);
-  }
-
-  /** A batch is cancelled if message logging is on at its position. All replicas decide this alike. */
-  #deliver(batch: Published): void {
-    const { logged } = this.broker;
-    if (precedes(batch, logged.unchangedSince)) {
-      this.#pending.dropped(batch);
-      return this.broker.missedMessages();
-    }
-    if (logged.isOn) return this.#pending.cancelled(batch);
-    if (!this.#options.applier.isPrimary) return this.#pending.dropped(batch);
-    // A client that has subscribed to its own channel gets the reply first.
-    this.#pending.delivered(batch);
-    for (const message of batch.messages) this.broker.deliver(message);
-  }
-
-  noteOwnershipChange({ from, to }: OwnershipChange): void {
-    this.broker.noteOwnershipChange();
-    // A batch that arrives too late would be judged by another range than on the other replicas.
-    if (from !== null && from.slots.last !== to?.slots.last) this.deliveries.noteMessageFromLog();
-  }
-
-  publish(message: ChannelMessage, sink: ReplySink, token: number): void {
-    this.#pending.add(message, sink, token);
-  }
-
-  /** The messages of this replica's clients that await their reply. */
-  get pending(): Pick<PendingMessages, 'cost' | 'deliveredBatches' | 'expire'> {
-    return this.#pending;
-  }
-
-  /** True while applying the log may produce or release a message or an invalidation here. */
-  get awaitsChanges(): boolean {
-    return this.broker.hasListeners || !this.deliveries.isEmpty;
+    this.#olderPublishers = new OlderPublishers(this.broker, applier.store.state.definitions, peers, write);
   }
 
   linkUp(peer: ReplicaId): void {
     this.broker.exchange.linkUp(peer);
-    if (this.#core.role === 'leader') this.#sequencer?.linkUp(peer);
+    this.#olderPublishers.linkUp(peer, this.#options.supports(peer));
   }
 
   linkDown(peer: ReplicaId): void {
     this.broker.linkDown(peer);
-    this.#sequencer?.linkDown(peer);
+    this.#olderPublishers.linkDown(peer);
   }
 
   receive(peer: ReplicaId, message: PubSubMessage): void {
     switch (message.kind) {
       case 'publish':
-      case 'publishedAck':
-        if (this.#sequencer === undefined || !sameBallot(this.#sequencer.ballot, message.ballot)) return;
-        if (message.kind === 'publish') return this.#sequencer.offer(peer, message);
-        return this.#sequencer.confirm(peer, message.offset);
-      case 'publishDeclined':
-        return this.#pending.declined(message);
+        return this.#olderPublishers.decline(peer, message);
       case 'published':
-        if (this.deliveries.take(message)) this.#pending.placed(message);
-        else this.#pending.missed(message);
+        return this.#olderPublishers.skip(peer, message);
+      // These answer frames that only an earlier process of this replica can have sent.
+      case 'publishDeclined':
+      case 'publishedAck':
         return;
       case 'subscriptions':
         return this.broker.exchange.receive(peer, message.number, message.counts);
@@ -142,21 +84,12 @@ export class MessageRelay {
     }
   }
 
-  /** Sends, sequences and delivers queued messages. Called before each round of proposals. */
+  /** Called before each round of proposals. */
   work(): void {
-    const { self, applier, connected, memory } = this.#options;
+    const { applier, memory } = this.#options;
     const { leader, leadership, promised, configurations } = this.#core;
-    if (leadership === undefined) this.#sequencer?.decline();
-    else if (this.#sequencer?.ballot !== leadership.ballot) {
-      this.#sequencer?.decline();
-      const peers = { send: this.#peers.send.bind(this.#peers), nowMs: () => this.#core.pausableMs };
-      this.#sequencer = new Sequencer(leadership.ballot, [...connected, self], peers);
-    }
     const isOpen = leader !== undefined && sameBallot(applier.epoch, promised) && configurations.isServed;
-    this.#pending.work(isOpen ? promised : undefined, applier.isPrimary);
-    // Hold messages during a leadership transfer: the batch could arrive after those of the next leader.
-    if (isOpen && leadership?.roomToPropose === true) this.#sequencer?.broadcast(leadership.last);
-    this.deliveries.deliverDue();
+    this.#olderPublishers.work(isOpen && applier.isPrimary, leadership?.ballot);
     this.broker.moves.work(isOpen, this.#core);
     this.broker.exchange.work();
     // The shares change when the replica is resized.
@@ -188,7 +121,6 @@ export class MessageRelay {
   }
 
   close(): void {
-    this.#pending.expire(Number.POSITIVE_INFINITY);
     for (const peer of this.#options.connected) this.broker.linkDown(peer);
     this.broker.exchange.work();
   }

@@ -1,7 +1,6 @@
 /**
  * A test double of `ReplicaApi` with a real store and no cluster. It executes commands immediately, in order.
  */
-import type { ChannelMessage } from '../../kv/keyspace/channel-message.ts';
 import { FairQueue } from '../../flow/fair-queue.ts';
 import { countServedKeys, dataStatus, gatewayStatus, keyCounts } from '../status/data-status.ts';
 import { Store } from '../../kv/store.ts';
@@ -48,7 +47,7 @@ export class StoreReplica implements ReplicaApi {
   readonly broker = new Broker(
     this.store,
     { send: () => false, nowMs: () => 0, wake: () => undefined },
-    { position: this.#position, isReplaying: () => false, delivered: () => undefined },
+    { position: this.#position, isReplaying: () => false },
   );
   readonly sessions: ResumableSessions = new ResumableSessions(this.store, {
     requests: this,
@@ -90,11 +89,6 @@ export class StoreReplica implements ReplicaApi {
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     this.reads += 1;
     this.#answer(code, args, sink, token);
-  }
-
-  publish(message: ChannelMessage, sink: ReplySink, token: number): void {
-    sink.settle(token, this.broker.subscriptions.receivers(message));
-    this.broker.deliver(message);
   }
 
   readStale(code: number, args: readonly string[], sink?: ReplySink, token = 0): Outcome {

@@ -60,7 +60,7 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
   }),
   storeCommand({
     syntax: 'kv.logmessages is-on',
-    summary: 'Set whether all pub/sub messages go through the log',
+    summary: 'Set whether the replicas keep a history of pub/sub messages',
     group: 'internal',
     code: INTERNAL.logMessages,
     flags: ['write'],

@@ -1,8 +1,7 @@
 /**
- * `PUBLISH` as a logged command. It goes through the log in a transaction, in a script, when its
- * connection has a write in flight, or while message logging is on. Each replica delivers the message to its
- * own subscribers. A script gets the number of receivers from the replicated counts. Otherwise the reply in
- * the log is 0, which the connection replaces.
+ * `PUBLISH` as a logged command. Each replica delivers the message to its own subscribers. A script gets the
+ * number of receivers from the replicated counts. Otherwise the reply in the log is 0, which the connection
+ * replaces.
  */
 import { ArgumentReader } from '../../declaration/argument-reader.ts';
 import type { Command, Context } from '../../declaration/command.ts';
@@ -40,9 +39,7 @@ export const PUBLISH_COMMANDS: readonly Command[] = [
   }),
 ];
 
-/**
- * Logs a message that would otherwise bypass the log. Its replica has checked the publisher's permissions.
- */
+/** Only replicas of earlier releases log this command. They have checked the publisher's permissions. */
 export const RELAYED_PUBLISH = storeCommand({
   syntax: 'kv.publish is-sharded channel message',
   summary: 'Publish a message while message logging is on',

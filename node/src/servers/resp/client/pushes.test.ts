@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../../pubsub/limits.ts';
 import type { ReplicaApi } from '../../../replica/replica-api.ts';
+import { Failure } from '../../../replica/replica-api.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
 import { eventually } from '../../../../lib/testing/eventually.ts';
 import { RawClient, request } from '../testing/raw-client.ts';
@@ -52,20 +53,18 @@ test('a subscriber that does not read is disconnected at the limit', async (t) =
   subscriber.close();
 });
 
-test('a message waits for earlier reads, and goes through the log only behind a write', async (t) => {
+test('a message waits for earlier reads, and is pipelined like any write', async (t) => {
   const replica = new ScriptedReplica();
   const [client] = await clientsOf(t, replica, 'ping');
   client.send('get k\r\npublish c 1\r\nset k v\r\npublish c 2\r\n');
   assert.deepEqual(await replica.called(1), ['read k']);
   replica.settle(0, null);
-  assert.deepEqual((await replica.called(2)).slice(1), ['publish c 1']);
+  assert.deepEqual((await replica.called(4)).slice(1), ['write c 1', 'write k v', 'write c 2']);
   replica.settle(1, 0);
-  assert.deepEqual((await replica.called(4)).slice(2), ['write k v', 'write c 2']);
   replica.settle(2, null);
-  client.send('publish c 3\r\n');
-  await client.expect('_\r\n:0\r\n_\r\n');
-  replica.settle(3, 0);
-  assert.equal((await replica.called(5))[4], 'publish c 3');
+  replica.settle(3, new Failure('unknown', 'the leader has failed'));
+  await client.expectMatch(/^_\r\n:0\r\n_\r\n-UNKNOWNOUTCOME .*\r\n$/);
+  assert.equal(replica.broker.counts.unconfirmed, 1);
 });
 
 test('a message waits for the subscriptions that arrived before it, and for no later one', async (t) => {
@@ -79,7 +78,7 @@ test('a message waits for the subscriptions that arrived before it, and for no l
   late.send('subscribe c\r\n');
   assert.deepEqual(await replica.called(2), ['read ', 'read ']);
   replica.settle(0, null);
-  assert.equal((await replica.called(3))[2], 'publish c m');
+  assert.equal((await replica.called(3))[2], 'write c m');
   await early.expect(`*${SUBSCRIBED}`);
 });
 

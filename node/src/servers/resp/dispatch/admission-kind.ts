@@ -11,15 +11,13 @@ export function admissionKind(
   entry: CommandEntry,
   replies: Pick<ReplyQueue, 'writes'>,
   transaction: Pick<Transaction, 'open' | 'onlyReads'>,
-  { readOnly, isResumable }: Pick<Client, 'readOnly' | 'isResumable'>,
+  { readOnly }: Pick<Client, 'readOnly'>,
 ): 'read' | 'write' | undefined {
   if (entry.kind === 'session') return 'write';
   if (entry.transaction === 'exec') return transaction.onlyReads && replies.writes === 0 ? 'read' : 'write';
   const { data } = entry;
   if (transaction.open || (data === undefined && entry.transaction !== 'watch')) return undefined;
   // Whatever follows an unanswered write goes through the log too.
-  if (replies.writes > 0 || (entry.isPubSub ? isResumable : data?.access === 'write')) return 'write';
-  return readOnly && data?.access === 'read' && data.walk === undefined && !entry.isPubSub
-    ? undefined
-    : 'read';
+  if (replies.writes > 0 || data?.access === 'write') return 'write';
+  return readOnly && data?.access === 'read' && data.walk === undefined ? undefined : 'read';
 }

@@ -18,17 +18,10 @@ export function mustWaitForEarlier(
   { connection, parser, replies, transaction }: ConnectionParts,
 ): boolean {
   const { isResumable } = connection.client;
-  const { reads, writes, messages } = replies;
-  // A large read must not follow a write into the log, and a large message must not overtake small ones.
+  const { reads, writes } = replies;
+  // A large read must not follow a write into the log, and a large write must not overtake small ones.
   if (mayBeUploaded(parser.bytes) && reads + writes > 0) return true;
-  if (entry.isPubSub && !transaction.open) {
-    if (entry.data === undefined) return reads + writes > 0;
-    // All messages of a resumable connection are writes.
-    if (isResumable) return reads > 0;
-    // A message follows a pending write through the log. If only messages are pending there, it waits, so
-    // that a stream of messages does not keep using the log.
-    return writes > 0 ? writes === messages : reads > messages;
-  }
+  if (entry.isPubSub && !transaction.open && entry.data === undefined) return reads + writes > 0;
   if (entry.data !== undefined) {
     if (transaction.open) return false;
     // It begins with a read.
@@ -51,9 +44,7 @@ export function mustWaitForEarlier(
   }
   if (entry.transaction === 'exec' && transaction.onlyReads) {
     // Long transactions stay out of the log, and are in flight one at a time.
-    return transaction.bytes > PIPELINED_TRANSACTION_BYTES_MAX
-      ? reads + writes > 0
-      : reads > 0 && messages > 0;
+    return transaction.bytes > PIPELINED_TRANSACTION_BYTES_MAX && reads + writes > 0;
   }
   return reads > 0 && (isSubmitted || entry.transaction === 'exec');
 }

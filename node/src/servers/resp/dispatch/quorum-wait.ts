@@ -6,7 +6,6 @@
  * A request is examined only when it is about to fail. It waits only if its client has sent nothing after it
  * and awaits no other reply, so a second attempt never overtakes a request of the same client.
  */
-import { messageOf } from '../../../kv/commands/pubsub/publish.ts';
 import { WAIT_RETRY_MS } from '../../../replica/limits.ts';
 import { isQuorumFailure } from '../../../replica/quorum-failures.ts';
 import { Failure, type Outcome, type ReplySink } from '../../../replica/replica-api.ts';
@@ -79,8 +78,6 @@ export class QuorumWait {
     const { route, token } = request;
     const args = this.#wrappedArgs ?? request.args;
     if (this.#isAbandoned(sink)) sink.settle(token, failure);
-    else if (route === 'message')
-      this.#parts.server.replica.publish(messageOf(this.#code, args), sink, token);
     else this.#access.replica[route === 'read' ? 'read' : 'write'](this.#code, args, sink, token);
   }
 }

@@ -1,7 +1,6 @@
 /** Passes a request that may run now to what handles it: the connection, its transaction, or the replica. */
 import { messageOf } from '../../../kv/commands/pubsub/publish.ts';
 import type { Command } from '../../../kv/declaration/command.ts';
-import type { ChannelMessage } from '../../../kv/keyspace/channel-message.ts';
 import { inDatabase } from '../../../kv/wrappers/in-database.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
@@ -180,23 +179,15 @@ export class RequestRouter {
     open();
   }
 
+  /** The log does not know the subscribers, so the receivers are counted here. */
   #publish(name: string, { code }: Command, args: readonly string[]): void {
-    const { server, replies, parser } = this.#parts;
-    const message = messageOf(code, args);
-    // Only the log carries a large message in pieces, and only the log can tell whether one was sent.
-    if (this.#caller.client.isResumable || replies.writes > 0 || mayBeUploaded(parser.bytes))
-      return this.#write(code, args, this.#openCounted(name, message));
-    const request = this.#responder.open(name, 'message');
-    this.#responder.quorumWait.sending(code, args, request);
-    server.replica.publish(message, this.#responder, request.token);
-  }
-
-  /** Opens the reply for a message sent through the log. Receivers are counted here, outside the log. */
-  #openCounted(name: string, message: ChannelMessage): PendingRequest {
-    const request = this.#responder.open(name, 'messageInLog');
-    request.finish = (outcome) =>
-      outcome === 0 ? this.#parts.server.replica.broker.subscriptions.receivers(message) : outcome;
-    return request;
+    const { broker } = this.#parts.server.replica;
+    const request = this.#responder.open(name, 'write');
+    request.finish = (outcome) => {
+      if (outcome instanceof Failure && outcome.kind === 'unknown') broker.counts.unconfirmed += 1;
+      return outcome === 0 ? broker.subscriptions.receivers(messageOf(code, args)) : outcome;
+    };
+    this.#write(code, args, request);
   }
 
   /** Confirms a subscription change once all replicas know of it, even after `CLIENT REPLY OFF`. */

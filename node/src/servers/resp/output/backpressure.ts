@@ -121,7 +121,7 @@ export class Backpressure implements MemoryHolder {
 
   /** Called when the replica has executed a request. */
   executed(route: Route): void {
-    if (route === 'read' || route === 'message') this.#reads.noteAnswered(this.#readShare);
+    if (route === 'read') this.#reads.noteAnswered(this.#readShare);
     else this.#writes.noteAnswered(this.#writeShare);
   }
 

@@ -38,14 +38,11 @@ const WAITING_OVERHEAD_BYTES_MAX = 1024;
 /** Tokens stay small integers, which V8 passes without allocating. */
 const TOKEN_MASK = 0x3fff_ffff;
 
-/**
- * How a request is served: by the server itself, or by the replica as a read, a write or a pub/sub message.
- * Reads and messages may go through the log.
- */
-export type Route = 'server' | 'read' | 'write' | 'readInLog' | 'message' | 'messageInLog';
+/** How a request is served: by the server itself, or by the replica as a read or a write. */
+export type Route = 'server' | 'read' | 'write' | 'readInLog';
 
 export function isLogged(route: Route): boolean {
-  return route === 'write' || route === 'readInLog' || route === 'messageInLog';
+  return route === 'write' || route === 'readInLog';
 }
 
 /** Learns where replies end in the output of a resumable connection. */
@@ -174,7 +171,6 @@ export class ReplyQueue {
   #unsettled = 0;
   #reads = 0;
   #writes = 0;
-  #messages = 0;
   /** Each push is sent before the reply that has the same token. */
   readonly #pushes: PendingRequest[] = [];
   #pushBytes = 0;
@@ -255,7 +251,7 @@ export class ReplyQueue {
     return this.#unsettled;
   }
 
-  /** The number of reads in flight, including messages that bypass the log. */
+  /** The number of reads in flight. */
   get reads(): number {
     return this.#reads;
   }
@@ -263,11 +259,6 @@ export class ReplyQueue {
   /** The number of requests in flight through the log, including reads. */
   get writes(): number {
     return this.#writes;
-  }
-
-  /** How many of `reads` and `writes` are pub/sub messages. */
-  get messages(): number {
-    return this.#messages;
   }
 
   /** The size of the unsent pushes. */
@@ -511,12 +502,7 @@ export class ReplyQueue {
 
   #count(request: PendingRequest, change: 1 | -1): void {
     if (request.route === 'read') this.#reads += change;
-    else if (request.route === 'write' || request.route === 'readInLog') this.#writes += change;
-    else {
-      this.#messages += change;
-      if (request.route === 'message') this.#reads += change;
-      else this.#writes += change;
-    }
+    else this.#writes += change;
     this.#requestBytes += change * request.requestBytes;
   }
 

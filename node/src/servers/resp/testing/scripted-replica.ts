@@ -1,5 +1,4 @@
 /** A replica that answers when the test tells it to, in any order. */
-import type { ChannelMessage } from '../../../kv/keyspace/channel-message.ts';
 import type {
   Outcome,
   LimitInputs,
@@ -15,7 +14,7 @@ import { CURRENT_RULES } from '../../../kv/rules/current.ts';
 const DEADLINE_MS = 10_000;
 
 export interface Call {
-  readonly kind: 'read' | 'write' | 'publish';
+  readonly kind: 'read' | 'write';
   readonly code: number;
   readonly args: readonly string[];
   settle(outcome: Outcome): void;
@@ -37,10 +36,6 @@ export class ScriptedReplica implements ReplicaApi {
 
   read(code: number, args: readonly string[], sink: ReplySink, token: number): void {
     this.#add('read', code, args, sink, token);
-  }
-
-  publish({ channel, payload }: ChannelMessage, sink: ReplySink, token: number): void {
-    this.#add('publish', 0, [channel, payload], sink, token);
   }
 
   readStale(): Outcome {

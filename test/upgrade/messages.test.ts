@@ -1,0 +1,41 @@
+/** Replicas of 0.6.0 send messages around the log, and later ones do not. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
+import { PushClient } from '../testing/push-client.ts';
+import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { MixedCluster } from './testing/mixed-cluster.ts';
+
+const OLDER = releaseNamed('0.6.0');
+
+test(
+  'messages pass between the releases during a rolling upgrade, whichever of them leads',
+  { skip: sourcesMissing(OLDER) },
+  async (t) => {
+    const mixed = await MixedCluster.start(t, 3, programsOf(OLDER).replica);
+    const { cluster } = mixed;
+    const transferTo = async (index: number): Promise<void> => {
+      for (let leader = await cluster.leader(); leader !== index; leader = await cluster.leader()) {
+        const body = JSON.stringify({ to: (await cluster.status(index))?.id });
+        const headers = { 'Content-Type': 'application/json' };
+        const url = `http://127.0.0.1:${cluster.address(leader).adminPort}/v1/transfer`;
+        const response = await fetch(url, { method: 'POST', headers, body });
+        assert.notEqual(response.status, 400, await response.text());
+      }
+    };
+    for (const upgraded of [0, 1]) {
+      await mixed.restart(upgraded, REPLICA_PROGRAM);
+      const clients = await Promise.all(cluster.addresses.map((each) => PushClient.open(t, each.redisPort)));
+      const channel = `news${upgraded}`;
+      for (const client of clients) await client.ask(`SUBSCRIBE ${channel}`);
+      for (const leader of [2, upgraded]) {
+        await transferTo(leader);
+        for (const [index, client] of clients.entries())
+          assert.equal(await client.ask(`PUBLISH ${channel} ${index}`), 3);
+        const pushes = cluster.indexes.map((index) => `message ${channel} ${index}`);
+        for (const client of clients) assert.deepEqual(await client.through(`message ${channel} 2`), pushes);
+      }
+    }
+    await cluster.assertSameState();
+  },
+);
