@@ -185,6 +185,7 @@ function buildClientService(
     waitingReads,
     staleReads,
     broker: relay.broker,
+    peerQueries: base.peerQueries,
     flow,
     statusReporter,
   });

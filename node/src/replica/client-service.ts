@@ -16,10 +16,11 @@ import type { Readiness } from './health/readiness.ts';
 import type { StatusReporter } from './status/status.ts';
 import { LEADERLESS_GRACE_MS, READ_WORK_MAX } from './limits.ts';
 import type { FlowControl } from '../flow/flow-control.ts';
+import { ClientPause } from './pause/client-pause.ts';
 import { NO_LEADER } from './quorum-failures.ts';
 import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
-import type { Outcome, LimitInputs, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
+import type { Outcome, LimitInputs, PeerQueryApi, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
 import { ResumableSessions } from './resumable/resumable-sessions.ts';
 import type { ServingGate } from './sharding/serving-gate.ts';
@@ -47,12 +48,14 @@ export interface ClientServiceOptions {
   readonly waitingReads: WaitingReads;
   readonly staleReads: StaleReads;
   readonly broker: Broker;
+  readonly peerQueries: PeerQueryApi;
   readonly flow: FlowControl;
   readonly statusReporter: StatusReporter;
 }
 
 export class ClientService implements ReplicaApi {
   readonly broker: Broker;
+  readonly pause: ClientPause;
   readonly availability: Availability;
   readonly pendingPops: ReplicaApi['pendingPops'];
   readonly admission: ReplicaApi['admission'];
@@ -73,6 +76,13 @@ export class ClientService implements ReplicaApi {
       bookkeeping: admission,
       nowMs: () => clock.nowMs(),
       wake: turn.wake,
+    });
+    this.pause = new ClientPause({
+      definitions: () => this.definitions,
+      isPrimary: () => applier.isPrimary,
+      logTimeMs: () => options.timeKeeper.nowMs,
+      write: (code, args, sink, token) => admission.write(code, args, sink, token),
+      queries: options.peerQueries,
     });
   }
 
@@ -239,12 +249,14 @@ export class ClientService implements ReplicaApi {
     this.#options.admission.waitingClients.attach(store);
     this.#options.waitingReads.attach();
     this.broker.attach(store);
+    this.pause.review();
   }
 
   /** Informs the gateways, and ends the blocking commands if the cluster is no longer a primary. */
   noteRoleChange(): void {
     const { applier, admission, waitingReads } = this.#options;
     this.availability.noteRoleChange();
+    this.pause.review();
     if (applier.notPrimary === undefined) return;
     admission.waitingClients.refuseForRole(applier.notPrimary);
     waitingReads.refuseAll(applier.notPrimary);

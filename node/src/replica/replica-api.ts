@@ -14,6 +14,7 @@ import type {
   SubmittedStep,
 } from '../../lib/admin-api/replication.ts';
 import type { Ownership, SplitTarget } from '../../lib/sharding/ownership.ts';
+import type { PauseMode } from '../kv/state/client-pause.ts';
 import type { ReadonlyDefinitions } from '../kv/state/definitions.ts';
 import { ErrorReply, type Reply } from '../../lib/redis/reply.ts';
 import type { Ballot, ReplicaId, Slot } from '../paxos/ballot.ts';
@@ -198,6 +199,7 @@ export interface ReplicaApi {
   readonly appliedRevision: number;
   readonly pendingPops: Pick<PendingPops, 'isEmpty' | 'involves' | 'after'>;
   readonly broker: Broker;
+  readonly pause: PauseApi;
   /** A server asks here before each call of `write` or `read`. */
   readonly admission: Admission;
   status(): ReplicaStatus;
@@ -205,6 +207,18 @@ export interface ReplicaApi {
   limitInputs(): LimitInputs;
   /** Returns the call that sharding forbids in a script of the request that is being answered. */
   takeScriptFinding(): ScriptFinding | undefined;
+}
+
+/** `CLIENT PAUSE`, which covers all replicas of a group. */
+export interface PauseApi {
+  /** The requests that a server must hold back. Undefined while clients are not paused. */
+  readonly mode: PauseMode | undefined;
+  readonly remainingMs: number;
+  /** Calls `resume` when the pause ends, unless the returned function is called first. */
+  hold(resume: () => void): () => void;
+  /** Once `done` has been called without a failure, no replica executes a client's write until the end. */
+  begin(mode: PauseMode, durationMs: number, done: (failure: Failure | undefined) => void): void;
+  end(done: (failure: Failure | undefined) => void): void;
 }
 
 /** The parts of the status that determine the limits of requests. */

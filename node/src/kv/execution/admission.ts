@@ -7,10 +7,12 @@ import type { AtomicUnits } from '../database/rollback/atomic-units.ts';
 import { OUT_OF_MEMORY } from '../error-replies.ts';
 import type { AdmissionChecks } from '../scope/store-scope.ts';
 import { refuseAtShard } from './request-slot.ts';
+import { pauseOf } from '../state/client-pause.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { databaseCountOf } from '../state/settings.ts';
 import { grownDatabases } from './grown-databases.ts';
 import { IMPORT_UNFINISHED, LiveImports } from './live-imports.ts';
+import { isPausedWrite, WRITES_PAUSED } from './paused-writes.ts';
 import { growsData, knownCommand } from './registry.ts';
 import { STEPS_PER_WORK } from '../limits.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
@@ -49,6 +51,11 @@ export class Admission implements AdmissionChecks {
     return !this.#isFromImporter && this.#imports.isDisturbedBy({ code, args })
       ? IMPORT_UNFINISHED
       : undefined;
+  }
+
+  refusePaused(code: number, args: readonly string[]): ErrorReply | undefined {
+    const isEnforced = (pauseOf(this.#state.definitions)?.enforcedUntilMs ?? 0) > 0;
+    return isEnforced && isPausedWrite({ code, args }) ? WRITES_PAUSED : undefined;
   }
 
   refuseCall(code: number, args: readonly string[]): ErrorReply | undefined {

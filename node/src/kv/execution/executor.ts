@@ -165,6 +165,7 @@ export class Executor implements NestedExecutor {
     const growthRefusal = code === INTERNAL.once ? undefined : admission.refuseGrowth(code, args);
     return (
       admission.refuseAccess(code, args) ??
+      admission.refusePaused(code, args) ??
       growthRefusal ??
       (code === INTERNAL.asUser
         ? this.#performAsUser(command, args, context, mayPause)

@@ -80,7 +80,7 @@ export class LiveImports {
     const { databases } = this;
     const { name, routing } = command;
     // All databases share the function libraries.
-    if (name.startsWith('kv.function.')) return databases === 'all' && command.access === 'write';
+    if (writesFunctions(command)) return databases === 'all';
     if (!mayWriteKeys(command)) return false;
     // A flush that discards a whole copy also deletes its state, which stops the importer with an error.
     if (name === 'FLUSHALL') return false;
@@ -105,7 +105,11 @@ export class LiveImports {
   }
 }
 
-function mayWriteKeys({ code, group, flags }: Command): boolean {
+export function writesFunctions({ name, access }: Command): boolean {
+  return name.startsWith('kv.function.') && access === 'write';
+}
+
+export function mayWriteKeys({ code, group, flags }: Command): boolean {
   return (
     OTHER_WRITES.has(code) || (flags.includes('write') && group !== 'internal' && group !== 'transactions')
   );

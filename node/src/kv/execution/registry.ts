@@ -9,6 +9,7 @@ import { FUNCTION_SUBCOMMANDS } from '../commands/scripting/functions.ts';
 import { DELIVERY_COMMANDS } from '../commands/internal/deliveries.ts';
 import { GATEWAY_COMMANDS } from '../commands/internal/gateways.ts';
 import { HOUSEKEEPING_COMMANDS } from '../commands/internal/housekeeping.ts';
+import { PAUSE_COMMAND } from '../commands/internal/pause.ts';
 import { KEY_REVISION_COMMANDS } from '../commands/internal/http-keys.ts';
 import { SCRIPT_SUBCOMMANDS } from '../commands/scripting/scripts.ts';
 import { MEMORY_USAGE } from '../commands/internal/memory-usage.ts';
@@ -39,6 +40,7 @@ const BY_CODE = indexByCode([
   READ_EXEC,
   ...KEY_REVISION_COMMANDS,
   ...HOUSEKEEPING_COMMANDS,
+  PAUSE_COMMAND,
   ...ELEMENT_PAGE_COMMANDS,
   ...SESSION_COMMANDS,
   ...SETTINGS_COMMANDS,

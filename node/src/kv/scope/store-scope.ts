@@ -61,6 +61,8 @@ export interface AdmissionChecks {
   refuseAccess(code: number, args: readonly string[]): ErrorReply | undefined;
   /** Checks that a script of that write does not reach into a live import. */
   refuseCall(code: number, args: readonly string[]): ErrorReply | undefined;
+  /** Checks that `CLIENT PAUSE` does not forbid the write. */
+  refusePaused(code: number, args: readonly string[]): ErrorReply | undefined;
   /** Checks that this shard serves the keys that the request names. */
   refuseHashSlots(code: number, args: readonly string[]): ErrorReply | undefined;
   /** Checks the quota and the disk if the write may enlarge the data. */

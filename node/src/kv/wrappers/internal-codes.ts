@@ -75,6 +75,8 @@ export const INTERNAL = {
   publish: 252,
   /** Publishes the messages of another shard: see `state/relay-cursors.ts`. */
   relay: 253,
+  /** A step of `CLIENT PAUSE`: see `state/client-pause.ts`. */
+  pause: 254,
   /** Users: see `acl/logged-requests.ts` and `acl/commands/users.ts`. */
   asUser: 640,
   readAsUser: 641,

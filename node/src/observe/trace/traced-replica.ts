@@ -251,6 +251,10 @@ class TracedReplica implements ReplicaApi {
     else this.#replica.read(code, args, this.#tracing, traced);
   }
 
+  get pause(): ReplicaApi['pause'] {
+    return this.#replica.pause;
+  }
+
   get broker(): ReplicaApi['broker'] {
     return this.#replica.broker;
   }

@@ -6,7 +6,6 @@ import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import { HttpApiServer } from '../../servers/http/server.ts';
 import { RespServer } from '../../servers/redis-port/server.ts';
-import { ClientPause } from '../../servers/resp/client/client-pause.ts';
 import { ClusterClients } from '../../servers/resp/client/cluster-clients.ts';
 import { Diagnostics } from '../../servers/resp/diagnostics/diagnostics.ts';
 import { RdbTransfers } from '../../servers/resp/rdb-transfers.ts';
@@ -56,7 +55,6 @@ export function makeClientServers(
     ...shared,
     diagnostics,
     shardingRefusals,
-    pause: new ClientPause(),
     clusterClients: new ClusterClients(Date.now, replica.peerQueries),
     rdbTransfers: new RdbTransfers(replica.backups, events.observe),
     saves: new Saves(served, (done) => replica.snapshots.request(done), Date.now),

@@ -16,6 +16,7 @@ import {
   type ReplySink,
   type Staleness,
 } from '../replica-api.ts';
+import { ClientPause } from '../pause/client-pause.ts';
 import { PendingPops } from '../blocking/pending-pops.ts';
 import { PausedRead, PausedWrite } from '../../kv/execution/paused-command.ts';
 import type { QueuedCommand } from '../../kv/wrappers/multi-exec.ts';
@@ -54,6 +55,14 @@ export class StoreReplica implements ReplicaApi {
     bookkeeping: this,
     nowMs: () => this.nowMs,
     wake: () => setImmediate(() => this.sessions.work()),
+  });
+  /** No leader ends a pause here when its time is over. */
+  readonly pause: ClientPause = new ClientPause({
+    definitions: () => this.definitions,
+    isPrimary: () => true,
+    logTimeMs: () => this.nowMs,
+    write: (code, args, sink, token) => this.#answer(code, args, sink, token),
+    queries: { peers: [], ask: () => undefined, handle: () => undefined },
   });
   /** If set, commands get this outcome and are not executed. */
   failure: Outcome | undefined;

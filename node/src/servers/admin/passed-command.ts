@@ -1,7 +1,8 @@
 /**
  * Applies an `ACL` or `CONFIG SET` command that another shard passes on, such as
  * `{"user": "default", "args": ["DELUSER", "ann"]}`. That shard has checked the password, which the command may
- * have replaced since. The permissions of the user are checked again here.
+ * have replaced since. The permissions of the user are checked again here. `CLIENT PAUSE` and `CLIENT UNPAUSE`
+ * arrive in the same way, and grant nothing that would need a second check.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { InvalidInput } from '../../../lib/errors.ts';
@@ -10,6 +11,7 @@ import { hashedRule } from '../../auth/passwords.ts';
 import { usersOf } from '../../kv/acl/users.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { Failure, type ReplicaApi } from '../../replica/replica-api.ts';
+import { parsePauseChange, type PauseChange } from '../../replica/pause/pause-change.ts';
 import { SHARED_CODES } from '../../sharding/shared-commands.ts';
 import { failed, refused } from '../http/transport/problem.ts';
 import { catchUp, ReplicaAsUser } from '../replica-as-user.ts';
@@ -23,7 +25,10 @@ interface PassedCommand {
 }
 
 export async function applyCommand(replica: ReplicaApi, body: Uint8Array): Promise<ChangeAnswer> {
-  const command = parseCommand(body);
+  const { user: author, args: words } = parseRecord(body, ['user', 'args']);
+  const pauseChange = Array.isArray(words) && words.every(isBytes) ? parsePauseChange(words) : undefined;
+  if (pauseChange !== undefined) return applyPauseChange(replica, pauseChange);
+  const command = parseCommand(author, words);
   const failure = await new Promise<Failure | undefined>((resolve) => catchUp(replica, 'read', resolve));
   if (failure !== undefined) return failed(failure);
   for (;;) {
@@ -36,6 +41,12 @@ export async function applyCommand(replica: ReplicaApi, body: Uint8Array): Promi
     // A client that sends its command to every node makes several copies race each other.
     if (isDeepStrictEqual(attempt, attemptOf(replica, command))) return refused(outcome);
   }
+}
+
+async function applyPauseChange({ pause }: ReplicaApi, change: PauseChange | ErrorReply): Promise<ChangeAnswer> {
+  if (change instanceof ErrorReply) return refused(change);
+  const failure = await new Promise<Failure | undefined>((resolve) => change(pause, resolve));
+  return failure === undefined ? { json: {} } : failed(failure);
 }
 
 /** The change may have arrived before, so a password that is already gone counts as removed. */
@@ -51,8 +62,7 @@ function attemptOf(replica: ReplicaApi, { user, code, args }: PassedCommand) {
   return { user, proof, args: [...args.slice(0, 2), ...needed] };
 }
 
-function parseCommand(body: Uint8Array): PassedCommand {
-  const { user, args } = parseRecord(body, ['user', 'args']);
+function parseCommand(user: unknown, args: unknown): PassedCommand {
   if (!isBytes(user)) throw new InvalidInput('user', user, 'must be the name of a user');
   if (Array.isArray(args) && args.every(isBytes)) {
     const verb = args[0]?.toLowerCase() ?? '';
@@ -63,7 +73,7 @@ function parseCommand(body: Uint8Array): PassedCommand {
   throw new InvalidInput(
     'args',
     undefined,
-    'must be the arguments of ACL SETUSER, ACL DELUSER or CONFIG SET',
+    'must be the arguments of ACL SETUSER, ACL DELUSER, CONFIG SET, CLIENT PAUSE or CLIENT UNPAUSE',
   );
 }
 

@@ -7,10 +7,9 @@ import type { Secret } from '../../auth/secret.ts';
 import type { SecretFile } from '../../auth/secret-file.ts';
 import type { EventLoop } from '../../flow/event-loop.ts';
 import type { Observer } from '../../events/replica-events.ts';
-import type { AvailabilityApi, ReplicaApi, RoutingApi } from '../../replica/replica-api.ts';
+import type { AvailabilityApi, PauseApi, ReplicaApi, RoutingApi } from '../../replica/replica-api.ts';
 import { Client, type ClientHandle } from '../resp/client/client.ts';
 import type { ClientIds } from '../resp/client/client-ids.ts';
-import { ClientPause } from '../resp/client/client-pause.ts';
 import { StartingSubscriptions } from '../resp/client/starting-subscriptions.ts';
 import { ClusterClients } from '../resp/client/cluster-clients.ts';
 import { ClientMemory } from '../../flow/memory/client-memory.ts';
@@ -48,8 +47,6 @@ export interface RespPortOptions extends TopologyOptions {
   readonly memory?: ClientMemory;
   /** Shared by all Redis ports, like `memory`. */
   readonly diagnostics?: Diagnostics;
-  /** Shared by all Redis ports, like `memory`. */
-  readonly pause?: ClientPause;
   /** Shared by all Redis ports. By default this port has its own, which reaches no other replica. */
   readonly clusterClients?: ClusterClients;
   /** Shared by all Redis ports. */
@@ -91,7 +88,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
   readonly rdbTransfers: RdbTransfers;
-  readonly pause: ClientPause;
+  readonly pause: PauseApi;
   readonly startingSubscriptions = new StartingSubscriptions();
   readonly cursorOpener: CursorOpener;
   readonly clusterClients: ClusterClients;
@@ -127,7 +124,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     this.cursorOpener = new CursorOpener(this.replica, this.loop);
     this.saves = options.saves;
     this.rdbTransfers = options.rdbTransfers;
-    this.pause = options.pause ?? new ClientPause(this.loop);
+    this.pause = options.replica.pause;
     this.clusterClients = options.clusterClients ?? new ClusterClients(options.clock);
     this.observer = options.observer;
     this.topology = new Topology(options);

@@ -7,7 +7,6 @@ import type { Observer } from '../../events/replica-events.ts';
 import type { EventLoop } from '../../flow/event-loop.ts';
 import type { ReplicaApi } from '../../replica/replica-api.ts';
 import type { ClientHandle } from './client/client.ts';
-import type { ClientPause } from './client/client-pause.ts';
 import type { ClusterClients } from './client/cluster-clients.ts';
 import type { ClientMemory } from '../../flow/memory/client-memory.ts';
 import type { CursorOpener } from './cursor-opener.ts';
@@ -49,7 +48,7 @@ export interface ServerContext {
   readonly diagnostics: Diagnostics;
   readonly saves: Saves;
   readonly rdbTransfers: RdbTransfers;
-  readonly pause: ClientPause;
+  readonly pause: ReplicaApi['pause'];
   readonly startingSubscriptions: StartingSubscriptions;
   readonly cursorOpener: CursorOpener;
   readonly memory: ClientMemory;

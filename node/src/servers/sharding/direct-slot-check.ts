@@ -26,7 +26,7 @@ import { OwnershipCheck } from './ownership-check.ts';
 import type { RefusalCounts } from './refusal-counts.ts';
 import { isScriptForReplicas } from './replica-scripts.ts';
 import { ShardReadinessCounter } from './shard-readiness-counter.ts';
-import { onAllShards } from './shared-changes.ts';
+import { onAllShards } from '../resp/cluster/shared-changes.ts';
 
 export class DirectSlotCheck implements SlotCheck {
   mayResend = false;

@@ -16,6 +16,7 @@ import { clientLine } from '../client/client-line.ts';
 import type { Caller } from '../client/caller.ts';
 import { containerCommand, subcommand } from './connection-command.ts';
 import { refuseName } from './client-name.ts';
+import { changePause } from './pause-subcommands.ts';
 import { TRACKING_SUBCOMMANDS } from './tracking-subcommands.ts';
 import { type Arguments } from '../../../kv/declaration/syntax.ts';
 import {
@@ -92,17 +93,14 @@ export const CLIENT_COMMAND = containerCommand({
       summary:
         'Delay all commands of Redis clients, or only their writes, for the given number of milliseconds',
       difference:
-        'Covers the Redis port and the cluster port of one replica. Does not pause other replicas, the HTTP API or key expiry',
-      run: pause,
+        'Covers all replicas and shards. Writes over HTTP are refused meanwhile, and keys still expire',
+      run: changePause,
     }),
     subcommand({
       syntax: 'UNPAUSE',
-      summary: 'Resume the paused clients of this replica',
-      difference: 'Runs immediately, even during `CLIENT PAUSE ALL`',
-      run: ({ server }) => {
-        server.pause.end();
-        return OK;
-      },
+      summary: 'Resume the paused clients of all replicas and shards',
+      difference: 'Runs even during `CLIENT PAUSE ALL`',
+      run: changePause,
     }),
     subcommand({
       syntax: 'REPLY (ON|OFF|SKIP)',
@@ -237,18 +235,6 @@ function unblock({ server }: Caller, args: Arguments<2>): CommandResult {
   if (id === undefined) return NOT_AN_INTEGER;
   const ending = how.toUpperCase() === 'ERROR' ? 'error' : 'timeout';
   return new LaterReply((resolve) => server.clusterClients.unblock(Number(id), ending, resolve));
-}
-
-function pause({ server }: Caller, args: Arguments<2>): ClientReply {
-  const [, text, given = 'ALL'] = args;
-  if (args.length > 3) return SYNTAX_ERROR;
-  if (!/^(?:write|all)$/i.test(given)) return new ErrorReply('ERR CLIENT PAUSE mode must be WRITE or ALL');
-  const durationMs = parseInteger(text);
-  if (durationMs === undefined) return new ErrorReply('ERR timeout is not an integer or out of range');
-  if (durationMs < 0) return new ErrorReply('ERR timeout is negative');
-  if (typeof durationMs !== 'number') return new ErrorReply('ERR timeout is out of range');
-  server.pause.begin(given.toUpperCase() === 'ALL' ? 'all' : 'write', durationMs);
-  return OK;
 }
 
 function reply({ client }: Caller, [, mode]: Arguments<2>): ClientReply {

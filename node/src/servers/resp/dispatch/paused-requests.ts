@@ -1,6 +1,6 @@
 /** Decides which requests wait during CLIENT PAUSE. */
 import { categoriesOf, fullName } from '../../../kv/acl/catalog.ts';
-import type { PauseMode } from '../client/client-pause.ts';
+import type { PauseMode } from '../../../kv/state/client-pause.ts';
 import type { CommandEntry } from '../commands/command-entry.ts';
 import { commandEntry } from '../commands/command-table.ts';
 import type { Transaction } from '../commands/transaction/transaction.ts';

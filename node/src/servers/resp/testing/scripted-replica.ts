@@ -25,6 +25,7 @@ export interface Call {
 export class ScriptedReplica implements ReplicaApi {
   readonly calls: Call[] = [];
   readonly broker = new StoreReplica().broker;
+  readonly pause = new StoreReplica().pause;
   readonly admission = new StoreReplica().admission;
   readonly pendingPops = new PendingPops();
   readonly definitions = new StoreReplica().definitions;

@@ -10,7 +10,6 @@
 import { type EventLoop, REAL_LOOP } from '../../../../flow/event-loop.ts';
 import { JOB_DELAY_MS, JOB_DELAY_MS_MAX } from '../../limits.ts';
 import type { ClientReply } from '../../wire/client-reply.ts';
-import { ClientPause } from '../client-pause.ts';
 import { JOB_MARKER } from './celery.ts';
 
 /** The command with which Celery fetches a job. */
@@ -18,22 +17,27 @@ export const JOB_COMMAND = 'brpop';
 
 export class JobDeliveries {
   readonly #loop: EventLoop;
-  readonly #pause: ClientPause;
+  readonly #held: (() => void)[] = [];
+  /** Undefined unless jobs are delayed. */
+  #cancelTimer: (() => void) | undefined;
   #latestEndMs = 0;
 
   constructor(loop = REAL_LOOP) {
     this.#loop = loop;
-    this.#pause = new ClientPause(loop);
   }
 
   get areDelayed(): boolean {
-    return this.#pause.mode !== undefined;
+    return this.#cancelTimer !== undefined;
   }
 
   delay(): void {
     const nowMs = this.#loop.nowMs();
     if (!this.areDelayed) this.#latestEndMs = nowMs + JOB_DELAY_MS_MAX;
-    this.#pause.begin('all', Math.min(JOB_DELAY_MS, this.#latestEndMs - nowMs));
+    this.#cancelTimer?.();
+    this.#cancelTimer = this.#loop.after(Math.max(0, Math.min(JOB_DELAY_MS, this.#latestEndMs - nowMs)), () => {
+      this.#cancelTimer = undefined;
+      for (const resume of this.#held.splice(0)) resume();
+    });
   }
 
   /** Returns true if the reply must not be sent yet. In that case, `resume` is called when the delay ends. */
@@ -41,7 +45,7 @@ export class JobDeliveries {
     if (!this.areDelayed || command !== JOB_COMMAND || !Array.isArray(reply)) return false;
     const element: unknown = reply[1];
     if (typeof element !== 'string' || !element.includes(JOB_MARKER)) return false;
-    this.#pause.hold(resume);
+    this.#held.push(resume);
     return true;
   }
 }

@@ -1,8 +1,8 @@
-/** Makes the `ACL` and `CONFIG SET` commands of a direct client cover all shards. */
-import { CHANGES_ROUTE } from '../../../lib/admin-api/shard-changes.ts';
-import { ErrorReply } from '../../../lib/redis/reply.ts';
-import type { Caller } from '../resp/client/caller.ts';
-import { type ClientReply, type CommandResult, LaterReply } from '../resp/wire/client-reply.ts';
+/** Makes `CLIENT PAUSE`, and the `ACL` and `CONFIG SET` commands of a direct client, cover all shards. */
+import { CHANGES_ROUTE } from '../../../../lib/admin-api/shard-changes.ts';
+import { ErrorReply } from '../../../../lib/redis/reply.ts';
+import type { Caller } from '../client/caller.ts';
+import { type ClientReply, type CommandResult, LaterReply } from '../wire/client-reply.ts';
 
 /**
  * Called when this shard has applied the command with these logged arguments. The client gets `reply` once all
