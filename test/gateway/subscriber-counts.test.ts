@@ -40,7 +40,7 @@ class Observer {
   }
 }
 
-/** Two gateways have a subscriber and an observer each. `foo` moves in a split. */
+/** Two gateways have a subscriber, a publisher and an observer each. `foo` moves in a split. */
 async function observe(t: TestContext, cluster: RealCluster, prefix: '' | 'S') {
   const subscribers: Subscriber[] = [];
   const ports = [];
@@ -51,15 +51,18 @@ async function observe(t: TestContext, cluster: RealCluster, prefix: '' | 'S') {
   }
   const query = `PUBSUB ${prefix === 'S' ? 'SHARD' : ''}NUMSUB foo`;
   const observers = await Promise.all(ports.map((port) => Observer.start(t, port, query)));
+  const publish = `${prefix}PUBLISH foo counted`;
+  const publishers = await Promise.all(ports.map((port) => Observer.start(t, port, publish)));
   const [port = 0] = ports;
   return async (event: string): Promise<void> => {
     await ask(port, `${prefix}PUBLISH`, 'foo', event);
     await eventually('the message arrives', () => subscribers.every(({ heard }) => heard.includes(event)));
     for (const observer of observers) assert.deepEqual(await observer.replies(), ['foo,2'], event);
+    for (const publisher of publishers) assert.deepEqual(await publisher.replies(), ['2'], event);
   };
 }
 
-test('PUBSUB counts each subscriber once while its replica is killed, stopped or paused', async (t) => {
+test('PUBSUB and PUBLISH count each subscriber once while its replica is killed, stopped or paused', async (t) => {
   const cluster = await RealCluster.start(t);
   const assertCountedOnce = await observe(t, cluster, '');
   await assertCountedOnce('start');
@@ -74,7 +77,7 @@ test('PUBSUB counts each subscriber once while its replica is killed, stopped or
   }
 });
 
-test('PUBSUB counts each subscriber once while its shard channel moves', async (t) => {
+test('PUBSUB and SPUBLISH count each subscriber once while its shard channel moves', async (t) => {
   const cluster = await ShardedCluster.start(t, { shards: 1 });
   const assertCountedOnce = await observe(t, cluster.shard(0).cluster, 'S');
   await assertCountedOnce('start');

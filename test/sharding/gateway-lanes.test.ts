@@ -134,19 +134,18 @@ const PIPELINES: Cases = {
       async () => /"slowedGateways":\["/.test(JSON.stringify(await cluster.shard(0).cluster.status(0))),
     );
   },
-  'with the order slot, a shard runs its requests while another is paused': async (
+  'with the order slot, a shard runs its requests while another stands still': async (
     client,
     { cluster, other },
   ) => {
     await ask(client, `${BY_SLOT},INCR a,INCR b`, '+OK,:1,:1');
-    const upper = await RawClient.open(cluster.address(1).clusterPort);
-    await ask(upper, 'CLIENT PAUSE 60000 WRITE', '+OK');
+    cluster.shard(1).cluster.signal(0, 'SIGSTOP');
     client.send(lines('INCR a', 'INCR b', 'INCR a', 'INCR b', 'PING', 'INCR b'));
     await eventually(
       () => 'shard 0 runs the requests before the barrier',
       async () => (await match(other, 'GET b', /\d\r\n\d\r\n$/)).endsWith('3\r\n'),
     );
-    await ask(upper, 'CLIENT UNPAUSE,QUIT', '+OK,+OK');
+    cluster.shard(1).cluster.signal(0, 'SIGCONT');
     await ask(client, '', ':2,:2,:3,:3,+PONG,:4');
   },
   'blocking commands and transactions are barriers': async (client, { other }) => {

@@ -5,7 +5,7 @@ import { commandByName } from '../../src/kv/execution/registry.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { TIMING } from '../../src/paxos/timing.ts';
 import type { AdminAnswer } from '../../src/replica/admin-api.ts';
-import { Failure, type Outcome } from '../../src/replica/replica-api.ts';
+import type { Outcome } from '../../src/replica/replica-api.ts';
 import { THOROUGH } from '../../lib/testing/thorough.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';

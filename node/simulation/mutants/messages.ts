@@ -1,4 +1,4 @@
-/** Mutants of pub/sub and client-side caching. */
+/** Mutants of pub/sub, client-side caching and `CLIENT PAUSE`. */
 import type { Mutant } from './mutant.ts';
 
 export const MESSAGE_MUTANTS: readonly Mutant[] = [
@@ -8,6 +8,17 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     replace: 'this.tracking.invalidateAll();\n    this.missedMessages();',
     by: 'this.tracking.invalidateAll();',
     why: 'the subscriber is not told of the messages in the slots that the snapshot skips',
+  },
+  {
+    name: 'pause not enforced by the log',
+    file: 'src/kv/execution/admission.ts',
+    replace: 'return isEnforced && ',
+    by: 'return false && ',
+    why: 'a replica that has missed the pause writes after it was confirmed',
+    seenBy: {
+      file: 'simulation/cluster/client-pause.test.ts',
+      name: 'a pause stops a replica that has missed it, outlasts its leader, and ends in time',
+    },
   },
   {
     name: 'subscriber resumed across a gap',

@@ -43,6 +43,8 @@ export class Broker {
   readonly tracking = new TrackingTable(() => this.#review());
   /** Totals since startup. `observe/message-metrics.ts` describes them. */
   readonly counts = { messages: 0, deliveries: 0, unconfirmed: 0 };
+  /** If true, every subscriber needs message logging. See `replica/pubsub/older-publishers.ts`. */
+  hasOlderPeers = false;
   readonly #log: MessageLog;
   #store: Store;
   #isMonitored = false;
@@ -115,7 +117,7 @@ export class Broker {
 
   noteOwnershipChange(): void {
     // Subscribers behind gateways follow their shard channels. Logging is on while there are any.
-    if (this.logged.isOn) this.moves.note();
+    if (this.logged.isOn) this.moves.noteOwnershipChange();
     this.#review();
   }
 

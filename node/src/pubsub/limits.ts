@@ -31,7 +31,9 @@ export const REPLAY_STEPS_MAX = 4 * MIB;
 export const POSITION_UPDATE_MS = 500;
 /** Subscribers behind gateways count as moving for this long after one has left or arrived. */
 export const MOVE_MS = 1_000;
-/** `PUBSUB` waits for them for at most this long, which covers an election and the moves after it. */
+/** Beyond this many changed channels, a move delays the reply of every `PUBLISH`. */
+export const MOVED_NAMES_MAX = 16 * KIB;
+/** A reply waits for them for at most this long, which covers an election and the moves after it. */
 export const MOVES_WAIT_MS_MAX = 3_000;
 /** Message logging ends when a leader has seen no subscriber behind a gateway for this long. */
 export const LOGGING_UNUSED_MS = 60_000;

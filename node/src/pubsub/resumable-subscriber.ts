@@ -149,7 +149,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * changes. No message is sent until `replay` is called.
    */
   holdAt({ slot, count }: MessagePosition): void {
-    this.#broker.moves.note();
+    this.#broker.moves.note('arriving');
     this.#isHeld = this.#isRestoring = true;
     this.#position = { slot, count };
     this.#bookmark = undefined;
@@ -165,6 +165,7 @@ export class ResumableSubscriber implements Subscriber, HistoryReader {
    * the connection must be closed. With `until`, the subscriber is then held at that position.
    */
   replay(until?: MessagePosition): 'done' | 'unfinished' | 'gap' {
+    if (this.#isRestoring) this.#broker.moves.note('arrived');
     this.#isRestoring = false;
     if (until !== undefined && !isBefore(this.#position as MessagePosition, until)) return 'done';
     const missed = this.#topicCount() === 0 ? [] : this.#messagesAfter(this.#position as MessagePosition);

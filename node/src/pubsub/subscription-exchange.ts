@@ -39,6 +39,8 @@ class Peer {
 }
 
 export class SubscriptionExchange {
+  /** Called when the subscribers that gateways have at a peer leave the counts together, or return. */
+  onGatewayShift: ((change: number) => void) | undefined;
   readonly #subscriptions: Subscriptions;
   readonly #links: Peers;
   readonly #peers = new Map<ReplicaId, Peer>();
@@ -157,10 +159,15 @@ export class SubscriptionExchange {
     peer.isOmitted = isOmitted;
     for (const { kind, name, count } of peer.received.values())
       this.#subscriptions.changeRemote(kind, name, isOmitted ? -count : count);
+    const behindGateways = peer.received.get(idOf('gateway', ''))?.count;
+    if (behindGateways !== undefined) this.onGatewayShift?.(isOmitted ? -behindGateways : behindGateways);
   }
 
   #note(peer: Peer, kind: SubscriptionKind, name: string): void {
-    peer.unreported.set(idOf(kind, name), { kind, name, count: this.#subscriptions.local(kind, name).size });
+    const key = idOf(kind, name);
+    // The marker of a move must not overtake the changes before it, if they take several reports.
+    if (kind === 'gateway' && name === 'arrived') peer.unreported.delete(key);
+    peer.unreported.set(key, { kind, name, count: this.#subscriptions.local(kind, name).size });
     this.#isDue = true;
   }
 

@@ -38,6 +38,8 @@ const NONE: ReadonlySet<Subscriber> = new Set();
 export class Subscriptions implements SubscriberCounts {
   /** Called after the count of a name in the whole cluster has changed by `change`. */
   onCountChange: ((kind: TopicKind, name: string, change: number) => void) | undefined;
+  /** Likewise, for all kinds. */
+  onAnyChange: ((kind: SubscriptionKind, name: string, change: number) => void) | undefined;
   /** Subscriptions of this replica's clients. */
   readonly localCounts: Record<SubscriptionKind, number> = {
     channel: 0,
@@ -160,6 +162,7 @@ export class Subscriptions implements SubscriberCounts {
   #changed(kind: SubscriptionKind, name: string, change: number): void {
     if (this.count(kind, name) === 0 && this.#topics[kind].delete(name))
       this.#bytes -= topicBytes(kind, name);
+    this.onAnyChange?.(kind, name, change);
     if (kind !== 'redirect' && kind !== 'gateway') this.onCountChange?.(kind, name, change);
   }
 }

@@ -20,7 +20,15 @@ import { ClientPause } from './pause/client-pause.ts';
 import { NO_LEADER } from './quorum-failures.ts';
 import type { PendingReads } from './reads/pending-reads.ts';
 import type { StaleReads } from './reads/stale-reads.ts';
-import type { Outcome, LimitInputs, PeerQueryApi, ReplicaApi, ReplicaStatus, ReplySink, Staleness } from './replica-api.ts';
+import type {
+  Outcome,
+  LimitInputs,
+  PeerQueryApi,
+  ReplicaApi,
+  ReplicaStatus,
+  ReplySink,
+  Staleness,
+} from './replica-api.ts';
 import { Failure, waitingSinceMs } from './replica-api.ts';
 import { ResumableSessions } from './resumable/resumable-sessions.ts';
 import type { ServingGate } from './sharding/serving-gate.ts';

@@ -30,7 +30,8 @@ export const pauseOf = settingsReader((texts): Pause | undefined => {
 
 export function setPause(definitions: Definitions, pause: Pause | undefined): void {
   if (pause === undefined) definitions.delete('setting', SETTING);
-  else definitions.set('setting', SETTING, `${pause.mode} ${pause.announcedUntilMs} ${pause.enforcedUntilMs}`);
+  else
+    definitions.set('setting', SETTING, `${pause.mode} ${pause.announcedUntilMs} ${pause.enforcedUntilMs}`);
 }
 
 export function endOf({ announcedUntilMs, enforcedUntilMs }: Pause): number {

@@ -83,6 +83,7 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.gateway.open g 1 1 default 7 30000; kv.gateway.resume g 1 2 default 1 0; kv.gateway.confirm 500*(2,9)
   kv.gateway.renew g 1 1 1; kv.gateway.end g 1 2 0; kv.gateway.close g 500*(1,0,0); kv.gateway.drop g 0
 
+  kv.pause announce all; kv.pause enforce all 1; kv.pause expire; kv.pause end
   kv.logmessages 1; kv.publish 0 $KEY $A; kv.relay 1 none next 0 $KEY $A
   kv.subscribers $SUBSCRIBERS; kv.subscribers shard $A 1; EVAL $PUBLISHER 0 c1; EVAL $PUBLISHER 0 $KEY
   kv.pubsub CHANNELS *1; kv.pubsub SHARDCHANNELS *1; kv.pubsub NUMSUB $NAMES $A; kv.pubsub NUMPAT

@@ -89,7 +89,7 @@ export class MessageRelay {
     const { applier, memory } = this.#options;
     const { leader, leadership, promised, configurations } = this.#core;
     const isOpen = leader !== undefined && sameBallot(applier.epoch, promised) && configurations.isServed;
-    this.#olderPublishers.work(isOpen && applier.isPrimary, leadership?.ballot);
+    if (applier.isPrimary) this.#olderPublishers.work(leader, leadership?.ballot);
     this.broker.moves.work(isOpen, this.#core);
     this.broker.exchange.work();
     // The shares change when the replica is resized.
@@ -123,5 +123,6 @@ export class MessageRelay {
   close(): void {
     for (const peer of this.#options.connected) this.broker.linkDown(peer);
     this.broker.exchange.work();
+    this.broker.moves.close();
   }
 }

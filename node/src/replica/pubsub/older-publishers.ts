@@ -1,6 +1,7 @@
 /**
- * Replicas of release 0.6.0 send messages around the log unless message logging is on. This replica takes no
- * part in that, so it keeps logging on while it is connected to one of them.
+ * Replicas of release 0.6.0 send messages around the log, through a leader of their release, unless message
+ * logging is on. This replica takes no part in that. While it is connected to one of them, its first subscriber
+ * turns logging on, and so does the first such message that it gets as the leader. Logging then stays on.
  */
 import { listBytes, type MessageBatch, type Published } from '../../codec/pubsub-message.ts';
 import type { ReadonlyDefinitions } from '../../kv/state/definitions.ts';
@@ -24,6 +25,8 @@ export class OlderPublishers {
   readonly #holder = placeholder();
   /** The last ballot in which this process was the leader. */
   #ledBallot: Ballot = BALLOT_NONE;
+  /** Whether a peer holds declined messages, which it logs once logging is on. */
+  #hasDeclined = false;
   #nextRequestMs = Number.NEGATIVE_INFINITY;
 
   constructor(broker: Broker, definitions: ReadonlyDefinitions, peers: Peers, write: ReplicaApi['write']) {
@@ -43,34 +46,37 @@ export class OlderPublishers {
     if (supports >= LOGS_ALL_MESSAGES) return;
     if (this.#connected.size === 0) this.#broker.subscribe('gateway', '', this.#holder);
     this.#connected.add(peer);
+    this.#broker.hasOlderPeers = true;
   }
 
   linkDown(peer: ReplicaId): void {
-    if (this.#connected.delete(peer) && this.#connected.size === 0)
-      this.#broker.unsubscribe('gateway', '', this.#holder);
+    if (!this.#connected.delete(peer) || this.#connected.size > 0) return;
+    this.#broker.unsubscribe('gateway', '', this.#holder);
+    this.#broker.hasOlderPeers = false;
   }
 
-  /** Called in every turn. `ballot` is undefined unless this replica leads. */
-  work(mayWrite: boolean, ballot: Ballot | undefined): void {
+  /** Called in every turn of a primary. `ballot` is undefined unless this replica leads. */
+  work(leader: ReplicaId | undefined, ballot: Ballot | undefined): void {
     this.#ledBallot = ballot ?? this.#ledBallot;
-    if (this.#connected.size === 0 || this.#broker.logged.isOn || !mayWrite) return;
-    if (this.#peers.nowMs() < this.#nextRequestMs) return;
+    this.#hasDeclined &&= !this.#broker.logged.isOn;
+    if (this.#broker.logged.isOn) return;
+    if (leader !== undefined && this.#connected.has(leader)) this.#broker.missedMessages();
+    if (!this.#hasDeclined || this.#peers.nowMs() < this.#nextRequestMs) return;
     this.#nextRequestMs = Number.POSITIVE_INFINITY;
     const settle = (): void => void (this.#nextRequestMs = this.#peers.nowMs() + REPEAT_MS);
     this.#write(INTERNAL.logMessages, ['1'], { settle }, 0);
   }
 
-  /** The sender then logs the messages. An earlier process may have distributed those of another ballot. */
+  /** An earlier process of this replica may have distributed a batch of another ballot. */
   decline(peer: ReplicaId, { ballot, process, number }: MessageBatch): void {
-    if (sameBallot(ballot, this.#ledBallot))
-      this.#peers.send(peer, { kind: 'publishDeclined', process, number });
+    if (!sameBallot(ballot, this.#ledBallot)) return;
+    this.#hasDeclined = true;
+    this.#peers.send(peer, { kind: 'publishDeclined', process, number });
   }
 
-  /** While logging is on, no replica delivers such a batch, and its sender logs the messages instead. */
+  /** The leader would otherwise let its publishers wait. While logging is on, no replica delivers a batch. */
   skip(leader: ReplicaId, batch: Published): void {
-    const bytes = listBytes(batch);
-    if (bytes === 0) return;
-    this.#peers.send(leader, { kind: 'publishedAck', ballot: batch.ballot, offset: batch.offset + bytes });
-    if (!this.#broker.logged.isOn) this.#broker.missedMessages();
+    const offset = batch.offset + listBytes(batch);
+    this.#peers.send(leader, { kind: 'publishedAck', ballot: batch.ballot, offset });
   }
 }

@@ -43,7 +43,10 @@ export async function applyCommand(replica: ReplicaApi, body: Uint8Array): Promi
   }
 }
 
-async function applyPauseChange({ pause }: ReplicaApi, change: PauseChange | ErrorReply): Promise<ChangeAnswer> {
+async function applyPauseChange(
+  { pause }: ReplicaApi,
+  change: PauseChange | ErrorReply,
+): Promise<ChangeAnswer> {
   if (change instanceof ErrorReply) return refused(change);
   const failure = await new Promise<Failure | undefined>((resolve) => change(pause, resolve));
   return failure === undefined ? { json: {} } : failed(failure);

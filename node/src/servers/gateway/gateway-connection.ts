@@ -114,7 +114,8 @@ export class GatewayConnection extends Connection<GatewayHooks> {
   }
 
   protected override released(): void {
-    if (this.client.resumableSubscriber !== undefined && mayResume(this.#stream.ending)) this.#moves.note();
+    if (this.client.subscriber?.isSubscribed === true && mayResume(this.#stream.ending))
+      this.#moves.note('left');
     this.hooks.resumption.holder.release();
   }
 }

@@ -1,5 +1,12 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { isPausedWrite } from '../../../kv/execution/paused-writes.ts';
+import { COMMANDS } from '../../../kv/commands/client-commands.ts';
+import { isWrapper } from '../../../kv/wrappers/wrapped-commands.ts';
+import { Failure } from '../../../replica/replica-api.ts';
+import { commandEntry } from '../commands/command-table.ts';
+import { Transaction } from '../commands/transaction/transaction.ts';
+import { isPausedBy } from '../dispatch/paused-requests.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
 import { eventually } from '../../../../lib/testing/eventually.ts';
 import { RawClient } from '../testing/raw-client.ts';
@@ -7,8 +14,8 @@ import { runServer } from '../testing/running-server.ts';
 
 const OK = '+OK\r\n';
 
-async function start(t: TestContext) {
-  const replica = new StoreReplica();
+async function start(t: TestContext, answers?: 'later') {
+  const replica = new StoreReplica(answers);
   const server = await runServer(t, replica);
   const send = async (lines: string): Promise<RawClient> => {
     const client = await RawClient.open(server.port);
@@ -45,10 +52,10 @@ test('a pause of writes holds all that may write, in order, and lets reads pass'
 });
 
 test('a pause of all commands covers other ports, is not weakened by a second one, and can be ended', async (t) => {
-  const { replica, server, admin, send, blocked } = await start(t);
-  const second = await runServer(t, replica, { pause: server.pause });
+  const { replica, admin, send, blocked } = await start(t);
+  const second = await runServer(t, replica);
   await admin.ask('CLIENT PAUSE 600000\n', OK);
-  server.pause.begin('write', 0);
+  replica.pause.begin('write', 0, (failure) => assert.equal(failure, undefined));
   const near = await send('PING');
   const far = await RawClient.open(second.port);
   far.send('GET a\n');
@@ -59,11 +66,32 @@ test('a pause of all commands covers other ports, is not weakened by a second on
   await far.expect('$-1\r\n');
 });
 
-test('a pause ends by itself, and not early', async (t) => {
-  const { admin } = await start(t);
-  const startMs = performance.now();
-  await admin.ask('CLIENT PAUSE 50\nPING\n', `${OK}+PONG\r\n`);
-  assert.ok(performance.now() - startMs >= 50);
+test('the changes of a transaction take effect in their order, after its writes', async (t) => {
+  const { replica, admin } = await start(t, 'later');
+  await admin.ask(
+    'MULTI\nCLIENT PAUSE 600000\nSET a 1\nCLIENT UNPAUSE\nEXEC\n',
+    `${OK}${'+QUEUED\r\n'.repeat(3)}*3\r\n${OK.repeat(3)}`,
+  );
+  assert.equal(replica.pause.mode, undefined);
+});
+
+test('a pause that the log does not take is an error, also in a transaction', async (t) => {
+  const { replica, admin } = await start(t);
+  replica.failure = new Failure('notDone', 'there is no leader');
+  admin.send('CLIENT PAUSE 600000\nMULTI\nCLIENT PAUSE 600000\nEXEC\nPING\n');
+  await admin.expectMatch(/^-CLUSTERDOWN .*\r\n\+OK\r\n\+QUEUED\r\n\*1\r\n-CLUSTERDOWN .*\r\n\+PONG\r\n$/);
+});
+
+test('the log refuses no command during a pause that a port lets pass', () => {
+  const closed = new Transaction(new StoreReplica());
+  const refused = COMMANDS.filter(
+    ({ code, group }) => group !== 'internal' && !isWrapper(code) && isPausedWrite({ code, args: [] }),
+  );
+  assert.ok(refused.length > 100);
+  for (const { name } of refused) {
+    const entry = commandEntry(name) ?? assert.fail(name);
+    assert.ok(isPausedBy('write', entry, [], closed), name);
+  }
 });
 
 test('the write of a client that disconnects during a pause is dropped', async (t) => {

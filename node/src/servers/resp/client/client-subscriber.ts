@@ -59,14 +59,15 @@ export function pushInvalidation(target: ClientHandle, keys: readonly string[] |
 }
 
 /** A disconnect is the only way for a client to learn that it lost messages. */
-function closeAfterGap(connection: ClientHandle): void {
+function closeAfterGap(connection: ClientHandle, { broker }: ReplicaApi): void {
   const { subscriber, resumableSubscriber } = connection.client;
   const isResumable = resumableSubscriber?.bookmark.isResumable === true;
   if (subscriber?.isSubscribed !== true) return;
   subscriber.end();
+  if (!isResumable) return connection.disconnect('missed-messages', MISSED_MESSAGES);
   // Another replica may have the messages. If it does not, it closes the connection.
-  if (isResumable) connection.interrupt(MISSED_MESSAGES);
-  else connection.disconnect('missed-messages', MISSED_MESSAGES);
+  broker.moves.note('left');
+  connection.interrupt(MISSED_MESSAGES);
 }
 
 function bookmarkedOutput(connection: ClientHandle, replica: ReplicaApi): BookmarkedOutput {
@@ -83,7 +84,7 @@ function bookmarkedOutput(connection: ClientHandle, replica: ReplicaApi): Bookma
     },
     sendBookmark: (bookmark) => connection.push('', bookmark),
     invalidate: (keys) => pushInvalidation(connection, keys),
-    missedMessages: () => closeAfterGap(connection),
+    missedMessages: () => closeAfterGap(connection, replica),
   };
 }
 
@@ -161,7 +162,8 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
         resume();
         resumePublishers();
       };
-      if (isResumable && !this.#replica.broker.logged.isOn)
+      const { hasOlderPeers, logged } = this.#replica.broker;
+      if ((isResumable || hasOlderPeers) && !logged.isOn)
         this.#replica.write(INTERNAL.logMessages, ['1'], { settle }, 0);
       else this.#replica.read(INTERNAL.watch, [''], { settle }, 0);
     }
@@ -199,7 +201,7 @@ class ClientSubscriber implements Subscriber, SubscriberMode {
   }
 
   missedMessages(): void {
-    closeAfterGap(this.#connection);
+    closeAfterGap(this.#connection, this.#replica);
   }
 
   #updateBroker(change: 'subscribe' | 'unsubscribe', kind: ChannelKind, name: string): void {

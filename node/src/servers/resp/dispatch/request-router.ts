@@ -13,6 +13,7 @@ import { withHashes } from '../commands/acl-command.ts';
 import { withoutShownPolicy } from '../commands/config-command.ts';
 import type { Caller } from '../client/caller.ts';
 import type { Run } from '../commands/connection-command.ts';
+import { publishReply } from '../commands/publish-reply.ts';
 import { asSetUser, requirepassReply } from '../commands/requirepass.ts';
 import { asConfigSet } from '../commands/search-config-command.ts';
 import { isInPrimary } from '../replication-roles.ts';
@@ -179,13 +180,12 @@ export class RequestRouter {
     open();
   }
 
-  /** The log does not know the subscribers, so the receivers are counted here. */
   #publish(name: string, { code }: Command, args: readonly string[]): void {
     const { broker } = this.#parts.server.replica;
     const request = this.#responder.open(name, 'write');
     request.finish = (outcome) => {
       if (outcome instanceof Failure && outcome.kind === 'unknown') broker.counts.unconfirmed += 1;
-      return outcome === 0 ? broker.subscriptions.receivers(messageOf(code, args)) : outcome;
+      return outcome === 0 ? publishReply(broker, messageOf(code, args)) : outcome;
     };
     this.#write(code, args, request);
   }

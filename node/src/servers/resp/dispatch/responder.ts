@@ -105,7 +105,8 @@ export class Responder implements ReplySink {
   }
 
   #settleWhenKnown(request: PendingRequest, later: LaterReply): void {
-    this.#parts.wait.begin('outcome');
+    // The reply of `PUBLISH` can come while a later request of its pipeline waits for another reason.
+    if (this.#parts.wait.reason === undefined) this.#parts.wait.begin('outcome');
     later.whenKnown((value) => {
       this.settleExecuted(request, value);
       this.#parts.connection.replied();

@@ -34,10 +34,13 @@ export class JobDeliveries {
     const nowMs = this.#loop.nowMs();
     if (!this.areDelayed) this.#latestEndMs = nowMs + JOB_DELAY_MS_MAX;
     this.#cancelTimer?.();
-    this.#cancelTimer = this.#loop.after(Math.max(0, Math.min(JOB_DELAY_MS, this.#latestEndMs - nowMs)), () => {
-      this.#cancelTimer = undefined;
-      for (const resume of this.#held.splice(0)) resume();
-    });
+    this.#cancelTimer = this.#loop.after(
+      Math.max(0, Math.min(JOB_DELAY_MS, this.#latestEndMs - nowMs)),
+      () => {
+        this.#cancelTimer = undefined;
+        for (const resume of this.#held.splice(0)) resume();
+      },
+    );
   }
 
   /** Returns true if the reply must not be sent yet. In that case, `resume` is called when the delay ends. */

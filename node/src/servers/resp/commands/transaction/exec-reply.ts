@@ -21,6 +21,7 @@ import type { Caller } from '../../client/caller.ts';
 import { Confirmations, LaterReply, NoReply, Pushes, RawReply, Verbatim } from '../../wire/client-reply.ts';
 import type { ClientReply, CommandResult } from '../../wire/client-reply.ts';
 import { fullName } from '../connection-command.ts';
+import { publishReply } from '../publish-reply.ts';
 import type { CommandQueue, Queued } from './command-queue.ts';
 
 /** `executed` has too few replies if a gateway has repeated another transaction than the one that ran. */
@@ -42,9 +43,10 @@ export function execReply(
     else {
       const { code } = entry.data;
       reply = replies.next().value ?? null;
-      // The log does not know the subscribers, so the receivers of a message are counted here.
       if (reply === 0 && isPublish(code))
-        reply = server.replica.broker.subscriptions.receivers(messageOf(code, args));
+        reply = (merged as MergedReplies).orPlaceholder(
+          publishReply(server.replica.broker, messageOf(code, args)),
+        );
       if (code === INTERNAL.select && !(reply instanceof ErrorReply))
         client.database = database = Number(args[0]);
     }
@@ -79,14 +81,18 @@ class MergedReplies {
     const name = fullName(entry, args);
     if (this.#dropped.has(name)) return REPLY_DROPPED;
     const result = entry.run === undefined ? OK : entry.run(this.#caller, args);
-    if (result instanceof LaterReply) {
-      this.#later.set(this.#length, result);
-      return OK;
-    }
+    if (result instanceof LaterReply) return this.orPlaceholder(result);
     // `HELLO` and subscriptions have an effect, and their replies are about as small as the queued commands.
     const reply = entry.open || result instanceof Confirmations ? elementOf(result) : this.#ifItFits(result);
     if (reply === REPLY_DROPPED) this.#dropped.add(name);
     return reply;
+  }
+
+  /** Takes the result of the next command. */
+  orPlaceholder(result: number | LaterReply): Reply {
+    if (!(result instanceof LaterReply)) return result;
+    this.#later.set(this.#length, result);
+    return OK;
   }
 
   add(reply: Reply): void {
