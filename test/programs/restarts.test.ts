@@ -111,7 +111,7 @@ test(`job queues with default settings, through ${ROLLS} rolling restarts`, { sk
   const { exited } = queues;
   const errors = [...queues.errors];
 
-  await t.test('idle workers survive a short loss of the quorum', async () => {
+  await t.test('workers survive a short loss of the quorum', async () => {
     const exits = queues.runs.map((run) => run.exits);
     // These restarts move all connections to the replica that remains.
     ready = [0];
@@ -123,12 +123,6 @@ test(`job queues with default settings, through ${ROLLS} rolling restarts`, { sk
     }
     const workOnce = (): Promise<unknown> => Promise.all(queues.runs.map((run) => run.workOnce()));
     await workOnce();
-    // RQ still records the result of a job after the job has reported that it is done.
-    const admin = await RespConnection.open(cluster.address(0).redisPort);
-    await eventually('the worker of RQ waits for a job', async () =>
-      /flags=b.* cmd=blmove/.test((await admin.ask('CLIENT', 'LIST')) ?? ''),
-    );
-    admin.close();
     await cluster.kill(1, 2);
     await pause(OUTAGE_MS);
     for (const index of [1, 2]) cluster.restart(index);
@@ -156,6 +150,23 @@ test(`job queues with default settings, through ${ROLLS} rolling restarts`, { sk
       [],
     );
   });
+});
+
+test('a busy worker of RQ survives a short loss of the quorum', { skip }, async (t) => {
+  const cluster = await RealCluster.start(t);
+  const rq = DEFAULT_QUEUES.find(({ name }) => name === 'RQ') ?? assert.fail('RQ is listed');
+  const run = new ProgramRun(rq, cluster.address(0).redisPort, () => true);
+  t.after(() => run.stop());
+  await run.works();
+  await eventually('the worker has a backlog', () => run.answers.length - run.done.length >= 5);
+  await cluster.kill(1, 2);
+  await pause(OUTAGE_MS);
+  for (const index of [1, 2]) cluster.restart(index);
+  await cluster.allReady(RESTART_MS_MAX);
+  await run.works();
+  assert.equal(run.exits, 0, run.output);
+  await run.drain(0);
+  t.diagnostic(`${run.figures}; ${rq.guarantee.check(run, 1)}`);
 });
 
 /** Runs Celery behind a load balancer, and lets `disconnect` close the connections of each port in turn. */

@@ -22,6 +22,7 @@ export function isPausedBy(
 
 /** As in Redis, messages and scripts that are not called as read-only count as writes. */
 function mayWrite({ name, flags, data }: CommandEntry, args: readonly string[]): boolean {
-  if (flags.includes('may_replicate') || categoriesOf(fullName(name, args)).includes('write')) return true;
+  if (flags.includes('write') || flags.includes('may_replicate')) return true;
+  if (categoriesOf(fullName(name, args)).includes('write')) return true;
   return data?.group === 'scripting' && !flags.includes('readonly');
 }

@@ -1,6 +1,6 @@
 /**
- * Lets the requests of Celery wait for a quorum on a direct connection, as they would in a gateway. A Celery
- * worker exits at any error reply, and drops the job that it was recording. The wait ends when the replica
+ * Lets the requests of Celery and RQ wait for a quorum on a direct connection, as they would in a gateway. Their
+ * workers exit at any error reply, and drop the job that they were recording. The wait ends when the replica
  * closes its connections after `--quorum-loss-timeout`.
  *
  * A request is examined only when it is about to fail. It waits only if its client has sent nothing after it
@@ -9,7 +9,8 @@
 import { WAIT_RETRY_MS } from '../../../replica/limits.ts';
 import { isQuorumFailure } from '../../../replica/quorum-failures.ts';
 import { Failure, type Outcome, type ReplySink } from '../../../replica/replica-api.ts';
-import { isCeleryEvent, isCeleryRequest } from '../client/quirks/celery.ts';
+import { isCeleryRequest } from '../client/quirks/celery.ts';
+import { isRqWorkerRequest } from '../client/quirks/rq.ts';
 import type { PendingRequest } from '../output/reply-queue.ts';
 import type { ClientAccess } from './client-access.ts';
 import type { ConnectionParts } from './connection-parts.ts';
@@ -44,7 +45,8 @@ export class QuorumWait {
     const isAlone =
       request === this.#request && replies.unsettled === 1 && (wait.reason ?? 'outcome') === 'outcome';
     if (!isAlone || this.#isAbandoned(sink) || connection.client.isResumable) return false;
-    if (!isCeleryRequest(request, this.#wrappedArgs ?? request.args)) return false;
+    const sent = this.#wrappedArgs ?? request.args;
+    if (!isCeleryRequest(request, sent) && !isRqWorkerRequest(request.name, sent)) return false;
     wait.begin('outcome');
     return true;
   }
@@ -62,8 +64,6 @@ export class QuorumWait {
     }
     this.#request = this.#wrappedArgs = undefined;
     if (!isHeld) return outcome;
-    // An unconfirmed event has no known receivers, as when its leader fails.
-    if (isCeleryEvent(request)) return 0;
     // The outcome is unknown. Celery reconnects if it learns that from the end of its connection.
     request.silent = true;
     this.#parts.connection.endAfterReplies();

@@ -25,8 +25,3 @@ export function isCeleryRequest({ name, args }: ClientRequest, sent: readonly st
   if (RESTORING_COMMANDS.has(name) && args[0]?.endsWith('unacked') === true) return true;
   return sent.some((arg) => arg.includes(JOB_MARKER) || (arg.length <= KEY_BYTES_MAX && KEY.test(arg)));
 }
-
-/** Events, such as a worker's heartbeats, serve only for monitoring. */
-export function isCeleryEvent({ name, args }: ClientRequest): boolean {
-  return name === 'publish' && args[0]?.includes('.celeryev') === true;
-}
