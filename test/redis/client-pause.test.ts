@@ -35,10 +35,11 @@ test('a pause at three replicas', async (suite) => {
   await suite.test('stops busy writers everywhere, without an error', async (t) => {
     const admin = await connect(t, gateway.port);
     const replies: (string | undefined)[] = [];
-    let isWriting = true;
+    const end = new AbortController();
     const writers = [...ports, gateway.port].map(async (port) => {
       const connection = await connect(t, port);
-      while (isWriting) replies.push(...(await connection.pipeline([1, 2, 3].map(() => ['INCR', 'n']))));
+      while (!end.signal.aborted)
+        replies.push(...(await connection.pipeline([1, 2, 3].map(() => ['INCR', 'n']))));
     });
     for (let round = 0; round < 5; round += 1) {
       const before = replies.length;
@@ -49,7 +50,7 @@ test('a pause at three replicas', async (suite) => {
       assert.equal(await admin.ask('GET', 'n'), value);
       assert.equal(await (await connect(t, ports[round % 3] as number)).ask('CLIENT', 'UNPAUSE'), OK);
     }
-    isWriting = false;
+    end.abort();
     await Promise.all(writers);
     assert.deepEqual(
       replies.filter((reply) => reply?.startsWith(':') !== true),

@@ -123,10 +123,10 @@ test('messages at three replicas', async (suite) => {
     await subscriber.ask('SUBSCRIBE crash');
     const acknowledged: string[] = [];
     let sent = 0;
-    let isPublishing = true;
+    const end = new AbortController();
     const publish = async (index: number): Promise<void> => {
       const connection = await RespConnection.open(cluster.address(index).redisPort);
-      for (let reply: string | undefined = ''; reply !== undefined && isPublishing;) {
+      for (let reply: string | undefined = ''; reply !== undefined && !end.signal.aborted;) {
         const payload = String((sent += 1));
         reply = await connection.ask('PUBLISH', 'crash', payload);
         if (reply?.startsWith(':') === true) acknowledged.push(`message crash ${payload}`);
@@ -138,7 +138,7 @@ test('messages at three replicas', async (suite) => {
     await cluster.kill(leader);
     const before = acknowledged.length;
     await eventually('messages flow again', () => acknowledged.length > before + 300);
-    isPublishing = false;
+    end.abort();
     await Promise.all(publishers);
     cluster.restart(leader);
     await cluster.allReady();
