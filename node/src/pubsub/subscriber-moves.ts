@@ -79,7 +79,7 @@ export class SubscriberMoves {
   }
 
   /** Whether no move affects the number of receivers of this message now. */
-  isCounted({ isSharded, channel }: ChannelMessage): boolean {
+  isCounted({ isSharded, channel }: Pick<ChannelMessage, 'isSharded' | 'channel'>): boolean {
     if (this.#isYoung ? this.#isMarked() : isSharded && this.#haveShardChannelsMoved) return false;
     if (this.#missing === 0 && this.#arriving === 0) return true;
     return !this.#mayAllHaveChanged && !this.#changed.has(channel);

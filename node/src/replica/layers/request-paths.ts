@@ -179,7 +179,7 @@ function buildProposer(
     traceHook: options.traceHook,
     time: timeKeeper,
     memoryAgreement,
-    subscriptions: broker.subscriptions,
+    broker,
     pacer,
     round,
     wake,

@@ -18,7 +18,8 @@ const SCRIPT = { code: SCRIPT_CODES.evalSha, args: ['sha', '0'] };
 
 class Leader {
   readonly live = new Subscriptions();
-  readonly proposer = new SubscriberCountProposer(this.live);
+  isMoving = false;
+  readonly proposer = new SubscriberCountProposer(this.live, { isCounted: () => !this.isMoving });
   readonly caller = new Caller();
 
   /** Applies what must precede the command, and returns the arguments of each bundle. */
@@ -147,4 +148,17 @@ test('long names are left out if the disk fills up between two bundles', () => {
   assert.notEqual(leader.proposer.nextBundle(), undefined);
   leader.proposer.noteDisk(true);
   assert.deepEqual(leader.applyPrepared(), ['channel short 1']);
+});
+
+test('scripts keep counting a subscriber while it moves, and see new ones', () => {
+  const leader = new Leader();
+  leader.live.changeRemote('channel', 'news', 2);
+  assert.deepEqual(leader.propose(SCRIPT), ['channel news 2']);
+  leader.isMoving = true;
+  leader.live.changeRemote('channel', 'news', -2);
+  leader.live.changeRemote('channel', 'other', 1);
+  assert.deepEqual(leader.propose(SCRIPT), ['channel other 1']);
+  leader.live.changeRemote('channel', 'news', 1);
+  leader.isMoving = false;
+  assert.deepEqual(leader.propose(SCRIPT), ['channel news 1']);
 });

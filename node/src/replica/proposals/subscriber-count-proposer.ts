@@ -13,6 +13,7 @@ import type { SubscriberCounts } from '../../kv/state/subscriber-counts.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { mayRunScript } from './wrapped-scripts.ts';
 import { FRAME_LIST_BYTES } from '../../pubsub/limits.ts';
+import type { SubscriberMoves } from '../../pubsub/subscriber-moves.ts';
 import type { Subscriptions } from '../../pubsub/subscriptions.ts';
 import { leaderBundle } from '../bundles/leader-commands.ts';
 
@@ -24,10 +25,13 @@ const FULL_DISK_BYTES_MAX = 64 * 1024;
 /** The names whose live count differs from the last one proposed, each with that proposed count. */
 type Differences = Readonly<Record<TopicKind, Map<string, number>>>;
 
+type Moves = Pick<SubscriberMoves, 'isCounted'>;
+
 type Topic = readonly [kind: TopicKind, name: string];
 
 export class SubscriberCountProposer {
   readonly #live: Subscriptions;
+  readonly #moves: Moves;
   /** Undefined until the first script of a leadership, so that a cluster without scripts tracks nothing. */
   #differences: Differences | undefined;
   /** The topics that `nextBundle` has yet to take, in reverse order. */
@@ -37,8 +41,9 @@ export class SubscriberCountProposer {
   /** Whether a change has been left out for lack of space. No further ones are then prepared. */
   #isOutOfSpace = false;
 
-  constructor(live: Subscriptions) {
+  constructor(live: Subscriptions, moves: Moves) {
     this.#live = live;
+    this.#moves = moves;
     live.onCountChange = (kind, name, change) => this.#noteChange(kind, name, change);
   }
 
@@ -63,8 +68,13 @@ export class SubscriberCountProposer {
     const removals: Topic[] = [];
     const others: Topic[] = [];
     for (const kind of TOPIC_KINDS) {
-      for (const name of this.#differences[kind].keys())
-        (this.#live.count(kind, name) === 0 ? removals : others).push([kind, name]);
+      for (const [name, proposed] of this.#differences[kind]) {
+        const count = this.#live.count(kind, name);
+        // A script cannot wait for a subscriber that is moving, so the higher count stays meanwhile.
+        if (count < proposed && !this.#moves.isCounted({ isSharded: kind === 'shard', channel: name }))
+          continue;
+        (count === 0 ? removals : others).push([kind, name]);
+      }
     }
     // Removals come first, so that the state does not hold the old names and the new ones at the same time.
     this.#due = [...removals, ...others].toReversed();
