@@ -10,6 +10,13 @@ export const MESSAGE_MUTANTS: readonly Mutant[] = [
     why: 'the subscriber is not told of the messages in the slots that the snapshot skips',
   },
   {
+    name: 'subscriber kept while its replica skips replayed messages',
+    file: 'src/pubsub/broker.ts',
+    replace: 'of this.subscriptions.localReceivers(message))',
+    by: 'of [] as Subscriber[])',
+    why: 'a client that subscribed at a replica which started without a quorum misses later messages',
+  },
+  {
     name: 'pause not enforced by the log',
     file: 'src/kv/execution/admission.ts',
     replace: 'return isEnforced && ',

@@ -234,10 +234,12 @@ export class Broker {
     }
     // A subscriber behind a gateway has a position, and must receive everything after it.
     const isSilent = this.#log.isReplaying() && this.logged.readers.size === 0;
-    if (isSilent && !this.logged.isOn) return;
+    if (isSilent && !this.logged.isOn && !this.hasListeners) return;
     for (const message of messages ?? messagesOf(effects, classes)) {
       this.logged.record(message);
       if (!isSilent) this.deliver(message);
+      // A replica that starts without a quorum takes subscribers, and the message may be newer than they are.
+      else for (const subscriber of this.subscriptions.localReceivers(message)) subscriber.missedMessages();
     }
     // An overflow spares the messages that the command has published.
     if (classes !== '' && hasOverflowed(effects))

@@ -137,6 +137,15 @@ export class Subscriptions implements SubscriberCounts {
     return count;
   }
 
+  /** The clients of this replica that subscribe to the channel of a message. */
+  localReceivers({ isSharded, channel }: ChannelMessage): Set<Subscriber> {
+    if (isSharded) return new Set(this.local('shard', channel));
+    const patterns = this.#topics.pattern
+      .values()
+      .filter(({ local, glob }) => local !== undefined && matchesChannel(glob as Glob, channel));
+    return new Set([...this.local('channel', channel), ...patterns.flatMap(({ local }) => local ?? NONE)]);
+  }
+
   /** Delivers a message to this replica's subscribers, and returns the number of deliveries. */
   deliver(message: ChannelMessage): number {
     const direct = this.local(message.isSharded ? 'shard' : 'channel', message.channel);
