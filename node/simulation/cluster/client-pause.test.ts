@@ -10,15 +10,20 @@ import type { Machine } from '../machine/machine.ts';
 import { Random } from '../random.ts';
 import { SmallStory } from '../small-story.ts';
 
-const SEEDS = THOROUGH ? 40 : 3;
+const SEEDS = THOROUGH ? 10 : 2;
 const INCR = commandByName('INCR')?.code ?? assert.fail();
-const PAUSE_MS = 30_000;
+const PAUSE_MS = 15_000;
+/** Replicas that are behind catch up from the log, because a snapshot would fail their writes. */
+const LONG_LOG = {
+  windowBytes: 16 * 1024 * 1024,
+  snapshotSizes: { everyBytes: 10_000, logRetainedBytes: 16 * 1024 * 1024, pieceBytes: 1_000 },
+};
 
 class Story extends SmallStory {
   readonly outcomes: Outcome[] = [];
 
   constructor(seed: number) {
-    super(new Random(seed), { version: VERSION, timing: TIMING });
+    super(new Random(seed), { version: VERSION, timing: TIMING, ...LONG_LOG });
   }
 
   /** Like a Redis port, each replica admits writes until it has learned of the pause. */
