@@ -53,6 +53,11 @@ export const BLOCKING_COMMANDS: ReadonlySet<string> = new Set([
 ${commands.filter(mayBlock).map(nameRow).toSorted().join('\n')}
 ]);
 
+/** The pops whose elements return to their keys if they reach no client. */
+export const RETURNED_POPS: ReadonlySet<string> = new Set([
+${commands.filter(isReturnedPop).map(nameRow).toSorted().join('\n')}
+]);
+
 /** The blocking commands that take something from a key. */
 export const BLOCKING_POPS: ReadonlySet<string> = new Set([
 ${commands.filter(isBlockingPop).map(nameRow).toSorted().join('\n')}
@@ -83,6 +88,11 @@ function mayBlock(command: CommandPage): boolean {
 
 function isBlockingPop({ entry }: CommandPage): boolean {
   return entry.data?.blockingWrite !== undefined;
+}
+
+function isReturnedPop({ entry: { data } }: CommandPage): boolean {
+  if (data?.blockingWrite === undefined) return data?.popCount !== undefined;
+  return !data.onlyMoves && data.group !== 'stream';
 }
 
 function nameRow({ name }: CommandPage): string {

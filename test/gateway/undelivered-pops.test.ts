@@ -6,7 +6,7 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, SMALL_REPLICAS } from '../testing/real-cluster.ts';
 import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
 import { askOnce } from '../testing/resp-connection.ts';
 
@@ -14,17 +14,36 @@ const JOBS = Array.from({ length: 10 }, (_, index) => `job${index}`);
 /** How long the workers wait for a reply. It exceeds the time for which a half-closed client is answered. */
 const WORKER_TIMEOUT_MS = 1_000;
 
-/** Fills a list, and connects a worker for each job. Their first write opens a session behind a gateway. */
+/** Long enough for a request, or the end of a connection, to reach the leader. */
+const PURGE_DELAY_MS = 200;
+
+const LIST = { fill: 'RPUSH KEY a b c', read: 'LRANGE KEY 0 -1', isPurged: false };
+const SORTED_SET = { fill: 'ZADD KEY 1 a 2 b 3 c', read: 'ZRANGE KEY 0 -1', isPurged: false };
+/** Each worker sends its pops as one pipeline. */
+const OTHER_POPS = [
+  { ...LIST, pops: 'LPOP KEY, LPOP KEY, RPOP KEY' },
+  { ...LIST, pops: 'LMPOP 1 KEY RIGHT COUNT 2' },
+  { ...LIST, pops: 'LPOP KEY 3', isPurged: true },
+  { ...SORTED_SET, pops: 'ZPOPMIN KEY, ZPOPMAX KEY 2' },
+  { ...SORTED_SET, pops: 'BZPOPMIN KEY 0' },
+  { ...SORTED_SET, pops: 'BZMPOP 0 1 KEY MAX COUNT 2' },
+  { fill: 'SADD KEY a b c', read: 'SORT KEY ALPHA', isPurged: false, pops: 'SPOP KEY, SPOP KEY 2' },
+];
+
+const wordsOf = (line: string, key: string): string[] => line.replace('KEY', key).split(' ');
+
+/** Its first write opens a session behind a gateway. */
+async function openWorker(port: number): Promise<Socket> {
+  const socket = connect(port, '127.0.0.1');
+  socket.write('INCR connections\r\n');
+  await once(socket, 'data');
+  return socket;
+}
+
+/** Fills a list, and connects a worker for each job. */
 async function workersOf(port: number, list: string): Promise<Socket[]> {
   assert.equal(await askOnce(port, 'RPUSH', list, ...JOBS), `:${JOBS.length}\r\n`);
-  return Promise.all(
-    JOBS.map(async () => {
-      const socket = connect(port, '127.0.0.1');
-      socket.write('INCR connections\r\n');
-      await once(socket, 'data');
-      return socket;
-    }),
-  );
+  return Promise.all(JOBS.map(() => openWorker(port)));
 }
 
 /** The workers pop, and close their connections at their timeout. None of them may get a job. */
@@ -91,6 +110,41 @@ test('jobs whose workers have given up return to their lists', async (t) => {
     });
   }
 
+  await t.test('whatever pops they have sent, unless their key has been replaced', async () => {
+    const leader = await cluster.leader();
+    const port = cluster.address(leader).redisPort;
+    const cases = [port, gateway.port].flatMap((route) =>
+      OTHER_POPS.map((kind, index) => ({ ...kind, route, key: `other-${route}-${index}` })),
+    );
+    const workers: Socket[] = [];
+    for (const { route, key, fill } of cases) {
+      await askOnce(port, ...wordsOf(fill, key));
+      workers.push(await openWorker(route));
+    }
+    const followers = cluster.indexes.filter((index) => index !== leader);
+    for (const index of followers) cluster.signal(index, 'SIGSTOP');
+    for (const [index, { key, pops }] of cases.entries())
+      workers[index]?.write(`${pops.replaceAll('KEY', key).replaceAll(', ', '\r\n')}\r\n`);
+    await pause(PURGE_DELAY_MS);
+    // These follow the pops in the log, and may time out before they are chosen.
+    const purges = cases.flatMap(({ key, isPurged }) => (isPurged ? [askOnce(port, 'DEL', key)] : []));
+    await pause(WORKER_TIMEOUT_MS - PURGE_DELAY_MS);
+    for (const socket of workers) socket.destroy();
+    await pause(PURGE_DELAY_MS);
+    for (const index of followers) cluster.signal(index, 'SIGCONT');
+    const isDeleted = (await Promise.all(purges)).every((reply) => reply.startsWith(':'));
+    await assertAllReturned(cluster, port, []);
+    for (const { key, read, isPurged } of cases) {
+      if (isPurged && !isDeleted) continue;
+      const expected = isPurged ? '' : 'a,b,c';
+      await eventually(`${key} holds "${expected}"`, async () => {
+        const isDecided = /mem_blocked_clients:0\r/.test(await askOnce(port, 'INFO', 'memory'));
+        const elements = (await askOnce(port, ...wordsOf(read, key))).match(/^[a-c]$/gm) ?? [];
+        return isDecided && elements.join() === expected;
+      });
+    }
+  });
+
   await t.test('after a pause of their replica and of their gateway', async () => {
     const { leader, port, lists, workers } = await routes('paused');
     cluster.signal(leader, 'SIGSTOP');
@@ -117,4 +171,33 @@ test('jobs whose workers have given up return to their lists', async (t) => {
     }
   });
   await cluster.assertSameState();
+});
+
+test('large jobs reach patient workers, and return from those that give up', async (t) => {
+  const cluster = await RealCluster.start(t, 3, SMALL_REPLICAS);
+  const port = cluster.address(await cluster.leader()).redisPort;
+  const count = 12;
+  const fill = "for job = 1, ARGV[1] do redis.call('RPUSH', KEYS[1], string.rep('x', 2^20 - 9) .. job) end";
+  for (const pop of ['LPOP large', 'BLPOP large 0']) {
+    await askOnce(port, 'EVAL', fill, '1', 'large', String(count));
+    const workers = await Promise.all(Array.from({ length: count }, () => openWorker(port)));
+    const leader = await cluster.leader();
+    const paused = cluster.indexes.filter((index) => index !== leader);
+    for (const index of paused) cluster.signal(index, 'SIGSTOP');
+    for (const socket of workers) socket.write(`${pop}\r\n`);
+    await pause(WORKER_TIMEOUT_MS);
+    for (const socket of workers) socket.destroy();
+    for (const index of paused) cluster.signal(index, 'SIGCONT');
+    await assertAllReturned(cluster, port, []);
+    await eventually(
+      'all jobs have returned',
+      async () => (await askOnce(port, 'LLEN', 'large')) === `:${count}\r\n`,
+    );
+    const jobs = await Promise.all(workers.map(() => askOnce(port, 'BLPOP', 'large', '0')));
+    assert.equal(new Set(jobs.map((job) => /x(\d+)\r\n$/.exec(job.slice(-9))?.[1])).size, count);
+  }
+  assert.deepEqual(
+    cluster.indexes.flatMap((index) => cluster.lines(index)).filter((line) => / popped from /.test(line)),
+    [],
+  );
 });

@@ -110,7 +110,7 @@ for (const route of ['directly', 'through a gateway']) {
     assert.deepEqual([workers.lost, workers.repeated, dropped], [0, 0, 0]);
   });
 
-  for (const setting of ['return', 'drop']) {
+  for (const setting of ['at its default', 'drop']) {
     test(
       `workers that connect ${route} outlast ${KILLS} kills with the setting ${setting}`,
       { skip },
@@ -118,7 +118,8 @@ for (const route of ['directly', 'through a gateway']) {
         const cluster = await RealCluster.start(t);
         const [victim, witness] = [0, 1];
         const { redisPort } = cluster.address(witness);
-        assert.equal(await askOnce(redisPort, 'CONFIG', 'SET', 'db0-unconfirmed-pops', setting), '+OK\r\n');
+        if (setting === 'drop')
+          assert.equal(await askOnce(redisPort, 'CONFIG', 'SET', 'db0-unconfirmed-pops', setting), '+OK\r\n');
         // A dead gateway expires 30 s after this timeout.
         const args = ['--quorum-timeout=3s'];
         let gateway = isDirect ? undefined : await RealGateway.start(cluster, { t, args });

@@ -482,7 +482,7 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
       const mayNeedAnyShard = this.lanes !== undefined || router?.holdsNextRequest === true;
       const outageMs = mayNeedAnyShard ? shards.outageMs : this.upstream.shard.identity.unavailableMs;
       this.#dropInput(Math.max(this.#waits.unservedMs, outageMs) >= ELECTION_MS_MAX ? 'unsent' : 'pops');
-    } else if (this.#mayHaveGivenUp()) this.#dropInput('listPops');
+    } else if (this.#mayHaveGivenUp()) this.#dropInput('returnedPops');
     // A replica cannot see the end of the input behind a request that is held back.
     const isStuck = router?.holdsRequest === true && this.#hasGivenUp();
     if (isStuck || (!this.hasUnanswered && this.upstream.stream === undefined))
@@ -506,8 +506,7 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     }
     const end = this.#ended.cut(input, progress, forbidden);
     if (end === undefined) return;
-    const detail =
-      forbidden === 'listPops' ? 'the application has given up a blocking pop' : 'it has no quorum';
+    const detail = forbidden === 'returnedPops' ? 'the application has given up a pop' : 'it has no quorum';
     if (this.upstream.stream !== undefined && !this.#abandonStream('failure', detail)) return;
     input.truncate(end);
     this.#router?.rescan();

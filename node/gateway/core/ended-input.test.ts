@@ -58,6 +58,20 @@ test('a client that sends and closes during an election has its requests run, up
   assert.deepEqual(inputsOf(bench), [INCR]);
 });
 
+test('a pop that never blocks is withdrawn only if its client has waited for it', () => {
+  for (const [waitedMs, inputs] of [
+    [0, [`${INCR}LPOP q\r\n`]],
+    [2_000, [INCR]],
+  ] as const) {
+    const bench = new GatewayBench();
+    const application = bench.connect(`${INCR}LPOP q\r\n`);
+    bench.pass(waitedMs);
+    application.connection.finish();
+    assert.equal(inputsOf(bench).includes(inputs[0]), true);
+    assert.equal(bench.replicas[0].stream(1).signals.includes('abandon'), waitedMs > 0);
+  }
+});
+
 test('after the end of the input, a pop is not sent again, unless it is part of a transaction', () => {
   const transaction = `MULTI\r\n${POP}EXEC\r\n`;
   for (const [input, repeated] of [

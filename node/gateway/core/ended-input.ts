@@ -3,7 +3,7 @@
  * TCP cannot tell a close from a half-close, so the application may have given up and retried elsewhere.
  */
 import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
-import { BLOCKING_POPS } from '../../lib/gateway-protocol/route-table.ts';
+import { BLOCKING_POPS, RETURNED_POPS } from '../../lib/gateway-protocol/route-table.ts';
 import type { KeptInput } from './kept-input.ts';
 import { REFUSALS_MAX } from './limits.ts';
 import { describeRequest, ENDS_TRANSACTION, type NamedRequest } from './sharding/request-keys.ts';
@@ -15,22 +15,18 @@ export const NOT_EXECUTED =
 /** After the end of the input, an `XREAD` that blocks ends its connection without a reply. */
 const MAY_END_CONNECTION: ReadonlySet<string> = new Set(['quit', 'xread']);
 
-/** The pops whose elements return to their lists if they reach no client. */
-const LIST_POPS: ReadonlySet<string> = new Set(['blpop', 'brpop', 'blmpop']);
-
 /**
- * The first request that is forbidden ends the input. Each level includes the earlier ones: the `LIST_POPS`,
- * all blocking pops, and any request that was never sent.
+ * The first request that is forbidden ends the input: one of the `RETURNED_POPS`, or a blocking pop. The last
+ * level includes both, and any request that was never sent.
  */
-const LEVELS = ['listPops', 'pops', 'unsent'] as const;
-export type Forbidden = (typeof LEVELS)[number];
+export type Forbidden = 'returnedPops' | 'pops' | 'unsent';
 
 export type Progress = Pick<Checkpoint, 'replayFrom' | 'answered'>;
 
 export class EndedInput {
   /** Set if the client has waited so long before the end that no request of it may be sent again. */
   hasTimedOut = false;
-  #forbidden: Forbidden | undefined;
+  readonly #forbidden = new Set<Forbidden>();
   /**
    * The number of dropped requests. It is 0 if the first of them was sent, so that its outcome is unknown.
    */
@@ -43,7 +39,7 @@ export class EndedInput {
 
   /** Whether the input has already been cut for this reason. */
   excludes(forbidden: Forbidden): boolean {
-    return this.#forbidden !== undefined && LEVELS.indexOf(this.#forbidden) >= LEVELS.indexOf(forbidden);
+    return this.#forbidden.has(forbidden) || this.#forbidden.has('unsent');
   }
 
   /**
@@ -51,15 +47,16 @@ export class EndedInput {
    * input must be kept from `replayFrom` on.
    */
   cut(input: KeptInput, { replayFrom, answered }: Progress, forbidden: Forbidden): number | undefined {
-    this.#forbidden = forbidden;
+    this.#forbidden.add(forbidden);
     let isQueued = false;
     let mayEndEarlier = false;
-    const pops = forbidden === 'listPops' ? LIST_POPS : BLOCKING_POPS;
     const requests = requestsOf(input, replayFrom);
     for (const { name, isWrapped, start, end } of requests) {
       const wasSent = end <= input.sentEnd;
-      const isPop =
-        !isQueued && start >= answered && pops.has(name) && !(isWrapped && forbidden === 'listPops');
+      const isForbidden =
+        (forbidden !== 'returnedPops' && BLOCKING_POPS.has(name)) ||
+        (forbidden !== 'pops' && !isWrapped && RETURNED_POPS.has(name));
+      const isPop = !isQueued && start >= answered && isForbidden;
       if (isPop || (!wasSent && forbidden === 'unsent')) {
         this.#refused =
           wasSent || mayEndEarlier ? 0 : this.#refused + 1 + requests.take(REFUSALS_MAX - 1).toArray().length;

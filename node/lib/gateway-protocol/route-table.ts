@@ -306,6 +306,23 @@ export const BLOCKING_COMMANDS: ReadonlySet<string> = new Set([
   'xreadgroup',
 ]);
 
+/** The pops whose elements return to their keys if they reach no client. */
+export const RETURNED_POPS: ReadonlySet<string> = new Set([
+  'blmpop',
+  'blpop',
+  'brpop',
+  'bzmpop',
+  'bzpopmax',
+  'bzpopmin',
+  'lmpop',
+  'lpop',
+  'rpop',
+  'spop',
+  'zmpop',
+  'zpopmax',
+  'zpopmin',
+]);
+
 /** The blocking commands that take something from a key. */
 export const BLOCKING_POPS: ReadonlySet<string> = new Set([
   'blmove',

@@ -42,6 +42,9 @@ const UNAVAILABLE = /^-(?:TRYAGAIN|TIMEOUT|UNKNOWN|CLUSTERDOWN|LOADING)|was not 
 /** Matches the reasons for which a replica closes a subscriber instead of leaving a gap in its messages. */
 const MISSED_MESSAGES = /was behind or cut off|cannot provide all messages/;
 
+const POP = /^B?(?:[LRS]|[LZ]M)POP$|^B?ZPOPM/;
+const BLOCKING_POP = /^B.*POP/;
+
 export class ApplicationConnection implements TransportListener {
   readonly name: string;
   readonly record: ConnectionRecord;
@@ -164,13 +167,12 @@ export class ApplicationConnection implements TransportListener {
     this.#undecided = this.#undecided.filter((request) => !this.#isInDoubt(request));
   }
 
-  /** The element of an unanswered pop returns to its list, unless the gateway cannot say what it has written. */
+  /** The element of an unanswered pop returns to its key, unless the gateway cannot say what it has written. */
   #isInDoubt(request: Request): boolean {
     if (this.#mustNotRun(request)) return false;
-    if (request.words[0] !== 'BLPOP') return true;
+    if (!POP.test(request.words[0] ?? '')) return true;
     const { reason } = this.record.end ?? {};
-    const { copies, hasMovedQueue = false } = this.#world.cluster;
-    if (copies.wereAllCopies || hasMovedQueue) return true;
+    if (this.#world.cluster.copies.wereAllCopies) return true;
     if (reason !== 'killed' && reason !== 'memory') return false;
     return this.#world.options.dropsUnconfirmedPops === true || this.record.bytesInFlight > 0;
   }
@@ -178,7 +180,11 @@ export class ApplicationConnection implements TransportListener {
   /** Whether the gateway has had no replica from the moment of the request until the end of the input. */
   #mustNotRun({ words }: Request): boolean {
     const outage = this.record.endedInOutage;
-    return outage !== undefined && outage.sinceMs < this.#sentAtMs && (outage.isLong || words[0] === 'BLPOP');
+    return (
+      outage !== undefined &&
+      outage.sinceMs < this.#sentAtMs &&
+      (outage.isLong || BLOCKING_POP.test(words[0] ?? ''))
+    );
   }
 
   get #isEndedByRestore(): boolean {
@@ -201,8 +207,8 @@ export class ApplicationConnection implements TransportListener {
     if (reason === 'quorum_timeout') return time.now - this.#answeredAtMs >= 0.75 * options.quorumTimeoutMs;
     if (reason === 'memory' || detail.includes('did not fit'))
       return options.bufferBytes < AMPLE_BUFFER_BYTES;
-    // A blocking pop ends the connection of a client that has left.
-    return this.isLeaving && (this.unanswered[0]?.words[0] ?? 'BLPOP') === 'BLPOP';
+    // A pop that blocks or is late ends the connection of a client that has left.
+    return this.isLeaving && POP.test(this.unanswered[0]?.words[0] ?? 'BLPOP');
   }
 
   #check(reply: Value): void {

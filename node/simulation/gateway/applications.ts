@@ -4,7 +4,18 @@ import { ApplicationConnection, type Request, type Value } from './application-c
 import type { GatewayFleet } from './gateway-fleet.ts';
 import type { SimulatedGateway } from './gateway-process.ts';
 import { LAST_MESSAGE, Ledger } from './ledger.ts';
-import { announcing, CHANNEL, DATABASES, fixed, PASSWORD, Program, QUEUE, USERS } from './program.ts';
+import {
+  announcing,
+  CHANNEL,
+  DATABASES,
+  fixed,
+  JOB_SET,
+  PASSWORD,
+  Program,
+  QUEUE,
+  SORTED_JOBS,
+  USERS,
+} from './program.ts';
 import { RetryingClient } from './retrying-client.ts';
 import { SearchProgram } from './search-program.ts';
 import { SubscriptionChanges } from './subscription-changes.ts';
@@ -91,7 +102,11 @@ export class Applications {
       connection.send([
         fixed(['SELECT', database]),
         ...this.#programs.flatMap((program) => program.audit(database)),
-        { words: ['LRANGE', QUEUE, '0', '-1'], invariant: 'NoJobIsLost', expect: takeAll },
+        ...[
+          ['LRANGE', QUEUE, '0', '-1'],
+          ['SMEMBERS', JOB_SET],
+          ['ZRANGE', SORTED_JOBS, '0', '-1'],
+        ].map((words) => ({ words, invariant: 'NoJobIsLost', expect: takeAll })),
       ]);
     }
     const message = this.ledger.addMessage(connection.name, LAST_MESSAGE);
@@ -165,6 +180,8 @@ export class Applications {
     const connection = this.connect();
     const heard = this.ledger.addSubscriber(connection);
     connection.onMessage = (text) => {
+      // The notifications of this set tell nothing about their order.
+      if (text === JOB_SET) return;
       this.#world.count(text === LAST_MESSAGE ? 'last message delivered' : 'message delivered');
       heard.push(text);
     };

@@ -11,12 +11,25 @@ export const PASSWORD = 'secret';
 export const USERS = ['alice', 'bob'];
 export const DATABASES = ['0', '1'];
 export const QUEUE = 'jobs';
+export const JOB_SET = '{jobs}set';
+export const SORTED_JOBS = '{jobs}sorted';
 export const CHANNEL = 'news';
 
 const ABORTED = '-EXECABORT Transaction discarded because of previous errors.';
 const COUNT_AND_PAD = "return redis.call('INCR', KEYS[1]) .. string.rep('.', ARGV[1])";
 /** A wait may seem this much shorter than its timeout, because clocks drift. */
 const CLOCK_TOLERANCE = 0.85;
+
+/** The pops that never block. In the reply to each, the jobs are the strings with a slash. */
+const PLAIN_POPS = [
+  ['LPOP', QUEUE],
+  ['RPOP', QUEUE, '2'],
+  ['LMPOP', '1', QUEUE, 'LEFT', 'COUNT', '2'],
+  ['SPOP', JOB_SET],
+  ['SPOP', JOB_SET, '2'],
+  ['ZPOPMIN', SORTED_JOBS],
+  ['ZMPOP', '1', SORTED_JOBS, 'MAX', 'COUNT', '2'],
+];
 
 /** The keys of the connection with one prefix in one database. */
 interface Keys {
@@ -86,7 +99,7 @@ export class Program {
       () => this.#transaction(),
       () => this.#watchedTransaction(),
       () => [this.#push()],
-      () => [this.#pop()],
+      () => [this.#random.chance(0.5) ? this.#pop() : this.#plainPop()],
       () => [this.#publish()],
       () => this.#changeState(),
       ...(prefixes > 1
@@ -249,7 +262,13 @@ export class Program {
 
   #push(): Request {
     const text = this.#unique();
-    return announcing(['RPUSH', QUEUE, text], this.#ledger.addJob(text));
+    const words = this.#random.pick([
+      ['RPUSH', QUEUE, text],
+      ['RPUSH', QUEUE, text],
+      ['SADD', JOB_SET, text],
+      ['ZADD', SORTED_JOBS, String(this.#serial), text],
+    ]);
+    return announcing(words, this.#ledger.addJob(text));
   }
 
   #publish(): Request {
@@ -260,18 +279,40 @@ export class Program {
   }
 
   #pop(): Request {
-    const { time, count } = this.#world;
+    const { time } = this.#world;
     const seconds = this.#random.pick(this.#world.options.popTimeoutsSeconds);
     const earliestMs = time.now + CLOCK_TOLERANCE * 1000 * seconds;
+    const [name, key] = this.#random.pick([
+      ['BLPOP', QUEUE],
+      ['BLPOP', QUEUE],
+      ['BZPOPMIN', SORTED_JOBS],
+    ] as const);
     const expect = (reply: Value): Value => {
       if (reply === null && time.now >= earliestMs) return null;
-      if (reply?.[0] !== QUEUE) return [QUEUE, 'a job'];
-      this.#ledger.take(reply[1] as string, () => this.#connection.mayHaveRepeatedJobs);
-      count('job delivered');
-      return reply;
+      return reply?.[0] === key ? this.#takeJobs(reply) : [key, 'a job'];
     };
     const inDoubt = (): void => void (this.#ledger.popsInDoubt += 1);
-    return { words: ['BLPOP', QUEUE, String(seconds)], invariant: 'ReplayIsFaithful', expect, inDoubt };
+    return { words: [name, key, String(seconds)], invariant: 'ReplayIsFaithful', expect, inDoubt };
+  }
+
+  #plainPop(): Request {
+    const words = this.#random.pick(PLAIN_POPS);
+    return {
+      words,
+      invariant: 'ReplayIsFaithful',
+      expect: (reply) =>
+        typeof reply === 'string' && reply.startsWith('-') ? 'jobs' : this.#takeJobs(reply),
+      inDoubt: () => void (this.#ledger.popsInDoubt += words.at(-1) === '2' ? 2 : 1),
+    };
+  }
+
+  #takeJobs(reply: Value): Value {
+    if (typeof reply !== 'string') for (const part of reply ?? []) this.#takeJobs(part);
+    else if (reply.includes('/')) {
+      this.#ledger.take(reply, () => this.#connection.mayHaveRepeatedJobs);
+      this.#world.count('job delivered');
+    }
+    return reply;
   }
 
   /** Checks a part of the connection's state, and changes it. */

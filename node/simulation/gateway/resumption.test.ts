@@ -226,6 +226,22 @@ test('a pop takes no job while its gateway is silent, and keeps its turn', () =>
   assert.deepEqual([silent.read(), later.read()], ['*2 $1 q $6 second', '']);
 });
 
+test('a split holds pops back for a delivery, and returns its job if the gateway stays silent', () => {
+  const lone = new LoneReplica();
+  lone.log({ step: 'enable', endpoints: ['first:1'] });
+  lone.log({ step: 'split', number: 1, shard: 1, firstSlot: 8_192, endpoints: ['second:1'] });
+  const [silent, other] = [lone.connectWithSession(), lone.connectWithSession()];
+  other.send('RPUSH {foo}q job', 'RPUSH {bar}q job');
+  silent.losesOutput = true;
+  silent.send('LPOP {foo}q');
+  lone.submit({ step: 'give', number: 1, to: 'b'.repeat(32) });
+  assert.equal(other.send('LPOP {bar}q'), '');
+  lone.pass(1_000);
+  assert.equal(other.read(), '$3 job');
+  const { replication, store } = lone.replica.applier;
+  assert.deepEqual([replication?.handover?.phase, store.tallies.poppedElements.requeued], ['given', 1]);
+});
+
 test('a pop takes no job if its client has left during the move', () => {
   const lone = new LoneReplica();
   const [connection, other] = [lone.connectWithSession(), lone.connect()];

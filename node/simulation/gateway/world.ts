@@ -65,8 +65,6 @@ export function drawGatewayRunOptions(random: Random): GatewayRunOptions {
 export interface ServingMachines {
   readonly machines: readonly Machine[];
   readonly leader: Machine | undefined;
-  /** An element cannot return to a list that a split has taken to another shard. */
-  readonly hasMovedQueue?: boolean;
   readonly copies: { readonly wereAllCopies: boolean };
 }
 

@@ -71,7 +71,8 @@ export class Workload {
   /** The jobs whose push was acknowledged, and those that were popped, each prefixed with its branch. */
   readonly #pushed: string[] = [];
   readonly #popped = new Map<string, Connection>();
-  #unknownPops = 0;
+  /** The pops with an unknown outcome in a version that may drop their jobs. */
+  #unprotectedPops = 0;
 
   constructor(random: Random, world: World, scope: KeyScope) {
     this.#random = random;
@@ -151,8 +152,13 @@ export class Workload {
       const { branch } = connection;
       this.ledger.read(branch, tokens, before);
       for (const job of jobs) this.#notePopped(connection, job);
-      const lost = this.#pushed.filter((job) => job.startsWith(`${branch}:`) && !this.#popped.has(job));
-      if (lost.length > this.#unknownPops) throw new Violation(`NoJobIsLost: ${lost.join(', ')} vanished`);
+      const { deliveries } = connection.replica.applier.store.state;
+      const undecided = deliveries.all().flatMap(({ elements }) => elements.map((job) => `${branch}:${job}`));
+      const lost = this.#pushed.filter(
+        (job) => job.startsWith(`${branch}:`) && !this.#popped.has(job) && !undecided.includes(job),
+      );
+      if (lost.length > this.#unprotectedPops)
+        throw new Violation(`NoJobIsLost: ${lost.join(', ')} vanished`);
       this.#isAudited = true;
     });
     return 'Liveness: the primary does not accept writes';
@@ -356,9 +362,10 @@ export class Workload {
   /** A wait without a timeout must end when its group stops serving. */
   #pop(connection: Connection): void {
     const timeout = this.#random.chance(0.5) ? '0.03' : '0';
+    const { protectsAllPops } = connection.replica.applier.store.rules;
     connection.send('write', call('BLPOP', this.#key('jobs'), timeout), (outcome) => {
       this.#world.count(`blocking pop ${resultOf(outcome)}`);
-      if (!isReply(outcome)) this.#unknownPops += Number(outcome.kind === 'unknown');
+      if (!isReply(outcome)) this.#unprotectedPops += Number(outcome.kind === 'unknown' && !protectsAllPops);
       else if (Array.isArray(outcome)) this.#notePopped(connection, outcome[1] as string);
     });
   }

@@ -12,6 +12,7 @@ import { LIVENESS_MUTANTS } from './liveness.ts';
 import { MEMBERSHIP_MUTANTS } from './membership.ts';
 import { MESSAGE_MUTANTS } from './messages.ts';
 import type { Mutant } from './mutant.ts';
+import { POP_MUTANTS } from './pops.ts';
 import { QUARANTINE_MUTANTS } from './quarantine.ts';
 import { REQUEST_PATH_MUTANTS } from './request-path.ts';
 import { SEARCH_MUTANTS } from './search.ts';
@@ -52,6 +53,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TRANSACTION_MUTANTS,
   ...VERSION_MUTANTS,
   ...GATEWAY_MUTANTS,
+  ...POP_MUTANTS,
   ...STANDBY_MUTANTS,
   ...SHARD_MUTANTS,
   ...SHARDED_GATEWAY_MUTANTS,

@@ -71,10 +71,6 @@ export class GatewayClients implements ServingMachines, PortOwner {
     return this.#shards.all.flatMap(({ machines }) => machines);
   }
 
-  get hasMovedQueue(): boolean {
-    return this.#shards.handovers > 0;
-  }
-
   get leader(): Machine | undefined {
     return newestLeader((this.#shards.source ?? this.#random.pick(this.#shards.running)).machines);
   }

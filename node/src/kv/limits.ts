@@ -192,7 +192,7 @@ export const EXPIRE_KEYS_MAX = 2_500;
 /** Prefetching gains nothing with fewer keys, because their index stays in the processor's cache. */
 export const PREFETCH_KEYS_MIN = 20_000;
 
-/** Visiting this many deliveries of blocking pops counts as one unit of work. */
+/** Visiting this many deliveries of pops counts as one unit of work. */
 export const DELIVERIES_PER_WORK = 8;
 
 /** Pushing this many elements onto a list counts as one unit of work, besides copying them. */

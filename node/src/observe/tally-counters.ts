@@ -17,7 +17,7 @@ export class TallyCounters {
     });
     this.#poppedElements = new Counter({
       name: 'paxoskv_popped_elements_total',
-      help: 'Elements that BLPOP, BRPOP and BLMPOP have taken, by fate (written, returned, requeued, dropped, discarded)',
+      help: 'Elements that pops have taken outside of scripts and transactions, by fate (written, returned, requeued, dropped, discarded)',
       labelNames: ['fate'],
       registers,
     });

@@ -75,7 +75,8 @@ export class BusyWorkers {
       const connection = await RespConnection.open(port).catch(unlessRefused);
       let isServed = (await connection?.ask('SELECT', String(database))) === '+OK\r\n';
       for (let count = 0; isServed && count < JOBS_PER_CONNECTION && !this.#isStopping; count += 1) {
-        const job = /^\*2\r\n.*\r\n(\d+)\r\n$/s.exec((await connection?.ask('BRPOP', QUEUE, '2')) ?? '')?.[1];
+        const pop = count % 2 === 0 ? ['BRPOP', QUEUE, '2'] : ['RPOP', QUEUE];
+        const job = /^[*$].*\r\n(\d+)\r\n$/s.exec((await connection?.ask(...pop)) ?? '')?.[1];
         isServed = job !== undefined;
         if (isServed) this.#done[database]?.push(Number(job));
         await pause(JOB_MS);

@@ -1,7 +1,7 @@
 /** Cuts the input of a connection into requests, and gives each write a digest that its retry has too. */
 import { hash } from 'node:crypto';
 import { RETRY_MARK } from '../../../lib/gateway-protocol/refused-retry.ts';
-import { BLOCKING_COMMANDS, WRITES } from '../../../lib/gateway-protocol/route-table.ts';
+import { BLOCKING_COMMANDS, RETURNED_POPS, WRITES } from '../../../lib/gateway-protocol/route-table.ts';
 import { HEAD_BYTES_MAX } from '../limits.ts';
 import { describeRequest, ENDS_TRANSACTION } from '../sharding/request-keys.ts';
 import { type RequestHead, RequestScanner } from '../sharding/request-scanner.ts';
@@ -92,7 +92,7 @@ export class WriteFinder {
     if (transaction === undefined) {
       if (name === 'multi') this.#transaction = { digest: this.#host, writes: false };
       // A second attempt to take an element repeats nothing, and a worker must not fail because of another.
-      if (!WRITES.has(name) || BLOCKING_COMMANDS.has(name)) return undefined;
+      if (!WRITES.has(name) || BLOCKING_COMMANDS.has(name) || RETURNED_POPS.has(name)) return undefined;
       return { digest: digestOf(this.#host, bytes), kind: 'command' };
     }
     if (name === 'exec' && transaction.writes) return { digest: transaction.digest, kind: 'transaction' };

@@ -83,11 +83,16 @@ export class LoneReplica {
 
   /** Logs a step of a split, which must take effect. */
   log(step: ReplicationStep): void {
+    assert.equal(this.submit(step), null);
+  }
+
+  /** Returns the refusal of a step, or null if it has taken effect. */
+  submit(step: ReplicationStep): string | null {
     let refusal: string | null = 'the step has no outcome';
     this.replica.replication.submit(this.#group.id, step, (outcome) => {
       refusal = outcome instanceof Failure ? outcome.reason : outcome.refusal;
     });
     this.pass();
-    assert.equal(refusal, null);
+    return refusal;
   }
 }

@@ -91,15 +91,10 @@ export class JobOperations {
     for (const { connection, isInDoubt, leftWhile } of this.#pops) {
       if (!isInDoubt) continue;
       if (leftWhile !== undefined) this.#world.count(`client left while ${leftWhile}`);
-      else if (this.#mayHaveLostJob(connection)) this.#ledger.popsInDoubt += 1;
+      // The reply may have been written, or the delivery may await the expiry of its process.
+      else if (connection.wasReset || connection.server.process.ended) this.#ledger.popsInDoubt += 1;
     }
     this.#ledger.check();
-  }
-
-  /** Otherwise, the element of a pop has reached its client, or has returned to its list. */
-  #mayHaveLostJob({ server: { process, replica }, wasReset }: DirectConnection): boolean {
-    const hasQueueMoved = replica.applier.store.state.shard?.ownsKey(this.#key) === false;
-    return wasReset || process.ended || hasQueueMoved;
   }
 
   #unique(): string {

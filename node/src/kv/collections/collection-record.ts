@@ -3,6 +3,7 @@ import type { KeyRecord } from '../heap/key-record.ts';
 import { RecordHeap } from '../heap/record-heap.ts';
 import type { DocumentEdit } from '../keyspace/index-storage.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { Taken } from '../keyspace/popped-elements.ts';
 import type { ValueType } from '../heap/value-type.ts';
 import {
   type Contents,
@@ -82,8 +83,15 @@ export class CollectionRecord {
   /** Stores the new value. This is the last call on the record. */
   save(contents: Contents, edit = this.#hashEdit()): void {
     const { collections } = this.keyspace;
-    if (this.#record === undefined) collections.replace(this.key, this.#type, valueOfContents(contents));
-    else collections.update(this.#record, contents, this.places ?? (this.packed as string), edit);
+    if (this.#record !== undefined)
+      collections.update(this.#record, contents, this.places ?? (this.packed as string), edit);
+    else if (this.#opening === 'new') collections.replace(this.key, this.#type, valueOfContents(contents));
+    else collections.create(this.key, this.#type, valueOfContents(contents));
+  }
+
+  /** See `KeyDeliveries.notePop`. */
+  notePop(taken: Taken): void {
+    this.keyspace.deliveries.notePop(this.key, this.#record?.expiresAtMs ?? 0, taken);
   }
 
   #hashEdit(): DocumentEdit | undefined {
@@ -99,7 +107,6 @@ export class CollectionRecord {
         this.#record,
         contentsMemory(this.#type, this.places ?? ''),
       );
-    const replaced = this.keyspace.find(this.key);
-    if (replaced !== undefined) this.keyspace.remove(replaced);
+    if (this.#opening === 'new' || this.keyspace.find(this.key) !== undefined) this.keyspace.delete(this.key);
   }
 }

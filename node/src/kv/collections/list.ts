@@ -8,6 +8,7 @@
  */
 import { parseInteger } from '../../../lib/redis/integer.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { Taken } from '../keyspace/popped-elements.ts';
 import type { ElementMeter } from '../metering/element-meter.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { packedElements, packedValue } from '../pages/collection-value.ts';
@@ -119,6 +120,11 @@ export class ListElements {
     this.#bytes -= bytesOf(element);
     sequence.removeAt(cursor);
     return element;
+  }
+
+  /** See `KeyDeliveries.notePop`. */
+  notePop(taken: Taken): void {
+    this.#record.notePop(taken);
   }
 
   /** Writes the changes, or deletes the key if the list is empty. This is the last call on the list. */

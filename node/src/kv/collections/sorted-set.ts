@@ -4,6 +4,7 @@
  */
 import { inBatches, type Steps } from '../work/long-work.ts';
 import type { Keyspace } from '../keyspace/keyspace.ts';
+import type { Taken } from '../keyspace/popped-elements.ts';
 import { CollectionRecord, type Opening } from './collection-record.ts';
 import { type Contents, packedElements, packedValue } from '../pages/collection-value.ts';
 import { FewMembers } from './sorted/few-members.ts';
@@ -183,6 +184,11 @@ export class SortedSet {
   ): { readonly cursor: number; readonly entries: readonly ScoredMember[] } {
     if (this.#members instanceof FewMembers) return { cursor: 0, entries: this.slice(0, this.length) };
     return isScanCursor(cursor) ? this.#members.scan(cursor, count) : { cursor: 0, entries: [] };
+  }
+
+  /** See `KeyDeliveries.notePop`. */
+  notePop(taken: Taken): void {
+    this.#record.notePop(taken);
   }
 
   /** Writes the changes, or deletes the key if the set is empty. This is the last call on the set. */

@@ -12,6 +12,7 @@ import type {
   PinnedStrings,
   Rules,
 } from '../keyspace/keyspace.ts';
+import type { KeyDeliveries } from '../keyspace/popped-elements.ts';
 import { COPIED_BYTES, DELIVERIES_PER_WORK } from '../limits.ts';
 import { REFUSED_TYPE } from '../refused-command.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -73,6 +74,10 @@ export class Database implements Keyspace {
 
   get indexes(): IndexStorage {
     return this.#writer.indexes;
+  }
+
+  get deliveries(): KeyDeliveries {
+    return this.#writer.deliveries;
   }
 
   get rules(): Rules {
@@ -255,6 +260,7 @@ export class Database implements Keyspace {
     const { strings } = this;
     if (strings.isDueForPieces(record)) strings.putInPieces(target, strings.read(record), record.expiresAtMs);
     else this.#putStoredValue(record, target);
+    this.deliveries.move(record.key, this.database, target);
     this.#writer.remove(record, 'detached');
   }
 
@@ -269,6 +275,13 @@ export class Database implements Keyspace {
   remove(record: KeyRecord): void {
     this.#work.charge(1);
     this.#writer.remove(record, 'deleted');
+  }
+
+  delete(key: string): boolean {
+    const record = this.find(key);
+    if (record === undefined) this.#writer.deliveries.discard(key);
+    else this.remove(record);
+    return record !== undefined;
   }
 
   clear(): void {

@@ -25,6 +25,7 @@ import type { Effects } from './changes/effects.ts';
 import { isAbsent } from './record-expiry.ts';
 import type { SharedParts } from './shared-parts.ts';
 import type { DatabaseStorage } from './storage.ts';
+import { DatabaseDeliveries } from './database-deliveries.ts';
 import type { DatabaseView } from './database-view.ts';
 import type { DeletionHistory } from './deletion-history.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
@@ -40,6 +41,7 @@ const PUT: PutChange = emptyPut();
 
 export class RecordWriter {
   readonly indexes: StoredIndexes;
+  readonly deliveries: DatabaseDeliveries;
   readonly #updateIndexes: IndexUpdater;
   readonly #state: ClusterState;
   readonly #work: WorkMeter;
@@ -52,6 +54,7 @@ export class RecordWriter {
   constructor(shared: SharedParts, storage: DatabaseStorage, units: AtomicUnits) {
     const { state, work, effects, changes, deletions } = shared;
     this.indexes = new StoredIndexes(shared, storage, units);
+    this.deliveries = new DatabaseDeliveries(shared, storage);
     this.#updateIndexes = shared.updateIndexes;
     this.#state = state;
     this.#work = work;
@@ -66,6 +69,12 @@ export class RecordWriter {
    * Creates a key, or overwrites one of any type. `text` is reported as the content of `pieces`.
    */
   put(key: string, stored: StoredType, value: string, expiresAtMs: number, text?: ReportedValue): void {
+    this.deliveries.discard(key);
+    this.store(key, stored, value, expiresAtMs, text);
+  }
+
+  /** Like `put`, but the value does not replace what pops have taken from the key. */
+  store(key: string, stored: StoredType, value: string, expiresAtMs: number, text?: ReportedValue): void {
     const type = valueTypeOf(stored);
     const state = this.#state;
     const { records, index: database } = this.#storage;
@@ -167,6 +176,7 @@ export class RecordWriter {
     const value = this.#previousOf(record);
     const fieldsFromMs =
       record.type === 'hash' ? (expiriesIn(records.contentsOf(record.id))?.firstMs ?? 0) : 0;
+    this.deliveries.changeExpiry(record.key, () => expiresAtMs);
     this.#touch(record, 'expiry');
     records.setExpiry(record.id, expiresAtMs, fieldsFromMs);
     this.#reportChange(record, record.type, value ?? '', value, expiresAtMs);
@@ -181,7 +191,10 @@ export class RecordWriter {
     const reason = removal === 'detached' ? 'deleted' : removal;
     const sink = this.#sinkFor(key);
     const previous = (sink && this.#previousOf(record)) ?? '';
-    if (removal !== 'detached') storage.releaseElements(record);
+    if (removal !== 'detached') {
+      storage.releaseElements(record);
+      this.deliveries.discard(key);
+    }
     const revision = state.takeRevision();
     this.#rememberForWatches(key, state.rules.revisionForWatch(record, revision));
     this.#keepForUndo(record, 'removal');

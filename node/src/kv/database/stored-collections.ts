@@ -92,10 +92,19 @@ export class StoredCollections implements CollectionStorage {
     if (sizeBytes > 0) journal.countPages(record, sizeBytes, pages * COPIED_PAGE_BYTES);
   }
 
+  create(key: string, type: ValueType, value: string): void {
+    this.#countNew(type, value);
+    this.#writer.store(key, type, value, 0);
+  }
+
   replace(key: string, type: ValueType, value: string, expiresAtMs = 0): void {
+    this.#countNew(type, value);
+    this.#writer.put(key, type, value, expiresAtMs);
+  }
+
+  #countNew(type: ValueType, value: string): void {
     this.#work.charge(1 + value.length / COPIED_BYTES);
     this.#storage.records.addElementBytes(elementMemory(type, value));
-    this.#writer.put(key, type, value, expiresAtMs);
   }
 
   removeEmptied(record: KeyRecord, freedBytes: number): void {

@@ -77,6 +77,7 @@ export interface Command extends Subcommand {
   readonly growsWith: ((args: readonly string[]) => boolean) | undefined;
   readonly onlyMoves: boolean;
   readonly takesJobs: boolean;
+  readonly popCount: ((args: readonly string[]) => number) | undefined;
   readonly storesAnyType: boolean;
   readonly targetDatabase: ((args: readonly string[]) => number | undefined) | undefined;
   readonly notifications: (

@@ -107,6 +107,11 @@ export interface Declaration<Syntax extends string, Args extends readonly string
    * ceiling (`state/data-ceilings.ts`). `onlyMoves` and `blockingWrite` imply it.
    */
   readonly takesJobs?: true;
+  /**
+   * Declares a pop that never blocks, and returns the most elements that it takes. It gets unchecked arguments,
+   * for which it may return NaN. The command reports its elements with `notePop`.
+   */
+  readonly popCount?: (args: readonly string[]) => number;
   /** It can give a key a value of any type, which a search index may then have to cover. */
   readonly storesAnyType?: true;
   /** The other database into which the command writes, if its arguments name one. */
@@ -193,6 +198,7 @@ function compile(declaration: AnyDeclaration, scope: Command['scope']): Command 
     onlyMoves: declaration.onlyMoves === true,
     takesJobs:
       declaration.takesJobs === true || declaration.onlyMoves === true || blockingWrite !== undefined,
+    popCount: declaration.popCount,
     notifications: notificationsOf(name, declaration),
     notifiesWithoutChange: declaration.notifiesWithoutChange === true,
     storesValue: declaration.storesValue === true,

@@ -1,6 +1,7 @@
 /** Executes commands: it checks them, gives each the scope that it has declared, and pauses long ones. */
 import type { SessionTag } from '../wrappers/session-tag.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
+import { deliverPop } from '../commands/internal/deliveries.ts';
 import { UPLOAD_LOST } from '../commands/internal/uploads.ts';
 import type { Effects } from '../database/changes/effects.ts';
 import type { DatabaseStorage } from '../database/storage.ts';
@@ -9,7 +10,7 @@ import type { UsageTracker } from '../eviction/usage-tracker.ts';
 import { STEP_COST } from '../limits.ts';
 import { refuseMemory } from '../work/budgets.ts';
 import { RefusedCommand } from '../refused-command.ts';
-import type { NestedExecutor, StoreScope } from '../scope/store-scope.ts';
+import type { NestedExecutor, Recipient, StoreScope } from '../scope/store-scope.ts';
 import type { OwnedSlots } from '../sharding/owned-slots.ts';
 import { RequestReach } from './request-slot.ts';
 import type { ScriptRehearsal } from './script-rehearsal.ts';
@@ -54,7 +55,7 @@ export class Executor implements NestedExecutor {
     this.#pausedMemory = new PausedMemory(store);
   }
 
-  get sessionRequest(): SessionRequest | undefined {
+  get recipient(): Recipient | undefined {
     return this.#request;
   }
 
@@ -215,7 +216,9 @@ export class Executor implements NestedExecutor {
       let reply =
         mayPause && command.walk !== undefined
           ? command.walk(store.keyspace, args)
-          : command.execute(scope, args, context);
+          : command.popCount === undefined
+            ? command.execute(scope, args, context)
+            : this.#pop(command, args, context);
       if (reply instanceof LongWork) {
         const isLongRead = mayPause && this.#request?.kind === 'read' && reply.cost > STEP_COST;
         const refusal = isLongRead ? UNKEPT_READ : this.#refuseMemory(reply);
@@ -230,6 +233,16 @@ export class Executor implements NestedExecutor {
       this.#noteExecuted(command, args, error.reply, undefined, context.spelling);
       return error.reply;
     }
+  }
+
+  /** A transaction or a script may have acted on an element, and `kv.once` keeps its reply for the retry. */
+  #pop(command: Command, args: readonly string[], context: Context): Reply {
+    const { keyspace, units, rules } = this.#store;
+    const { recipient } = this;
+    const pop = (): Reply => command.execute(keyspace as never, args, context) as Reply;
+    const isNested = units.isInScript || units.isInTransaction || this.isOnce;
+    if (recipient === undefined || isNested || !rules.protectsAllPops) return pop();
+    return deliverPop(this.#store, recipient, pop);
   }
 
   #performReversibly(command: Command, args: readonly string[], context: Context): Reply {

@@ -39,9 +39,12 @@ export interface DataRules<Keyspace> {
   /** The shares of the memory budget that all blocked clients, and all sessions, may take. */
   readonly waitsBudgetShare: number;
   readonly sessionsBudgetShare: number;
-  /** The share that all deliveries may take. With 0, blocking pops leave none. */
+  /** The share that all deliveries may take without `protectsAllPops`. With 0, pops leave none. */
   readonly deliveriesBudgetShare: number;
-  /** Otherwise only blocking pops of lists leave deliveries, and those in doubt are dropped by default. */
+  /**
+   * Otherwise only blocking pops of lists leave deliveries. Those in doubt are then dropped by default, only a
+   * flush discards them, and a handover does not wait for them.
+   */
   readonly protectsAllPops: boolean;
   /** Whether cursors are limited by a share of the memory budget. Otherwise they count as data. */
   readonly hasCursorShare: boolean;

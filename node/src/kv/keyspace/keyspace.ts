@@ -13,6 +13,7 @@ import type { ElementMeter } from '../metering/element-meter.ts';
 import type { ChannelMessage } from './channel-message.ts';
 import type { Ceiling, DataRules } from './data-rules.ts';
 import type { DocumentEdit, IndexStorage } from './index-storage.ts';
+import type { KeyDeliveries } from './popped-elements.ts';
 
 export type Rules = DataRules<Keyspace>;
 
@@ -28,6 +29,7 @@ export interface Keyspace {
   readonly collections: CollectionStorage;
   readonly indexes: IndexStorage;
   readonly effects: EffectSink;
+  readonly deliveries: KeyDeliveries;
   readonly atomicUnit: AtomicUnitLimits;
 
   /** Accounts for work that the keyspace cannot see. One unit is the cost of changing one key (2 to 4 µs). */
@@ -92,6 +94,8 @@ export interface Keyspace {
   /** Moves a value and its expiry time to `target`, which is overwritten. */
   rename(record: KeyRecord, target: string): void;
   remove(record: KeyRecord): void;
+  /** Deletes a key if it exists, and returns whether it did. Its popped elements never return in either case. */
+  delete(key: string): boolean;
   /** Deletes every key and every search index. This is not a change if there is none. */
   clear(): void;
 }
@@ -172,6 +176,8 @@ export interface CollectionStorage {
   copyOf(sequence: Sequence): Generator<number, SequenceRoot>;
   /** Changes the value of a collection and keeps its expiry time. `before` is the result of `read`. */
   update(record: KeyRecord, contents: Contents, before: Contents, edit?: DocumentEdit): void;
+  /** Creates the collection for the first elements that are added to an absent key. */
+  create(key: string, type: ValueType, value: string): void;
   /** Creates a collection, or overwrites a key of any type and its expiry time. */
   replace(key: string, type: ValueType, value: string, expiresAtMs?: number): void;
   /** Deletes a collection whose last element is gone, and whose sequences are already released. */

@@ -7,8 +7,6 @@ export type WaitPlan = PopPlan | GroupWaitPlan;
 /** Returns undefined if the arguments do not ask to block. */
 export type PlanWait = (args: readonly string[]) => WaitPlan | ErrorReply | undefined;
 
-export type ListEnd = 'LEFT' | 'RIGHT';
-
 /** The plan of a command that removes the elements that it returns. */
 export interface PopPlan {
   readonly type: 'list' | 'zset';
@@ -24,8 +22,6 @@ export interface PopPlan {
   readonly timeoutMs: number;
   /** The reply if there is no element and the command must not block, as in a transaction. */
   readonly nothing: Reply;
-  /** Set if the elements leave the store from this end of a list. The reply is then the key and the elements. */
-  readonly deliversFrom: ListEnd | undefined;
   /** Returns the number of elements of a key that has the type. */
   readonly length: (keyspace: Keyspace, key: string) => number;
   /** Pops elements, but leaves `left` of them for clients that have waited longer. The key has more. */

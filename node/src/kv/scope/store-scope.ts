@@ -80,6 +80,12 @@ export interface ScriptObserver {
   noteCall(command: Command, args: readonly string[]): void;
 }
 
+/** The holder of a delivery, and the number of the request in that holder. */
+export interface Recipient {
+  readonly holder: string;
+  readonly position: number;
+}
+
 export interface NestedExecutor {
   /**
    * The serialized length up to which this replica needs the reply to the current request. It is 0 if only
@@ -88,8 +94,8 @@ export interface NestedExecutor {
   readonly neededReplyBytes: number;
   /** Whether a client of this replica waits for the reply. It must never decide a result either. */
   readonly isRequestLocal: boolean;
-  /** Identifies the current request if it belongs to a resumable connection. */
-  readonly sessionRequest: { readonly holder: string; readonly position: number } | undefined;
+  /** Who gets the reply to the current request, if the log says so. */
+  readonly recipient: Recipient | undefined;
   /** Whether `kv.once` keeps the reply to the current request, and wraps it. */
   readonly isOnce: boolean;
   /** Executes a command as part of the current one, without pausing. Their changes share one revision. */

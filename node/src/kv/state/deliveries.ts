@@ -1,32 +1,30 @@
 /**
- * The elements that blocking pops have taken from lists, until it is known whether their replies were written.
+ * The elements that pops have taken, until it is known whether their replies were written.
  * The *holder* of a delivery owns the client's socket: it is a connection of a gateway, or the process of a
  * replica. Each delivery ends with one fate (invariant PopsAreAccounted). See docs/internals/deliveries.md.
  */
-import type { ListEnd } from '../keyspace/wait-plan.ts';
+import type { Taken } from '../keyspace/popped-elements.ts';
+import { ListOrder } from './list-order.ts';
 
 /**
  * `returned` elements have reached no client, and `requeued` ones may have. `dropped` elements may be lost.
- * `discarded` ones would no longer exist if they had stayed in their list.
+ * `discarded` ones would no longer exist if they had stayed in their key.
  */
 export type Fate = 'written' | 'returned' | 'requeued' | 'dropped' | 'discarded';
 
-export interface PoppedElements {
-  /** `SWAPDB` changes it. */
+export interface PoppedElements extends Taken {
+  /** These three follow the key when it is swapped, moved, renamed or given another expiry time. */
   database: number;
-  readonly key: string;
-  readonly end: ListEnd;
-  /** The outermost element comes first. */
-  readonly elements: readonly string[];
-  /** The expiry time that the key had, or 0. */
-  readonly expiresAtMs: number;
+  key: string;
+  /** 0 means none. */
+  expiresAtMs: number;
 }
 
 export interface Delivery extends PoppedElements {
   readonly holder: string;
-  /** The position of the request in its connection, or the number of the wait in its process. */
+  /** The position of the request in its connection, or the number of the pop in its process. */
   readonly number: number;
-  /** A later delivery has a higher one. */
+  /** The rank of its first element: see `ListOrder`. */
   readonly sequence: number;
 }
 
@@ -45,9 +43,18 @@ export interface DeliveryListener {
   settled(delivery: Delivery, fate: Fate, reason: string | undefined): void;
 }
 
+/** The deliveries from the keys of one name, in all databases. */
+interface Name {
+  readonly deliveries: Set<Delivery>;
+  /** By database and end of the list. */
+  orders: Map<string, ListOrder> | undefined;
+}
+
 /** The memory of a delivery with its holder, and of each element, without their texts. */
 const DELIVERY_BYTES = 384;
 const ELEMENT_BYTES = 32;
+/** See `Deliveries.load`. */
+const LOAD_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The name of a process has no space. */
 export function connectionHolder(gateway: string, connection: number): string {
@@ -62,12 +69,19 @@ export function connectionOf(holder: string): readonly [gateway: string, connect
 
 export class Deliveries {
   listener: DeliveryListener | undefined;
+  /** Set while a command runs whose pop leaves a delivery. It is not part of the state. */
+  onPopped: ((popped: PoppedElements) => void) | undefined;
+  /** How often `give` has been refused for deliveries since it last succeeded. It is not part of the state. */
+  refusedGives = 0;
   /** The last number that was used for a sequence or a renewal. */
   lastNumber = 0;
   /** A holder is in the table as long as it has a delivery. */
   readonly #holders = new Map<string, Holder>();
+  /** The same holds for a name. */
+  readonly #names = new Map<string, Name>();
   #size = 0;
   #bytes = 0;
+  #load = 0;
 
   get size(): number {
     return this.#size;
@@ -76,6 +90,11 @@ export class Deliveries {
   /** The approximate memory of all deliveries. It is the same on every replica. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** Like `bytes`, but each delivery counts only up to a bound, so that one huge job holds up no other. */
+  get load(): number {
+    return this.#load;
   }
 
   holders(): Iterable<Holder> {
@@ -101,15 +120,64 @@ export class Deliveries {
       .toArray();
   }
 
-  /** A pop is never refused for its delivery. If all deliveries would exceed `bytesMax`, it is dropped. */
-  add(holder: string, number: number, popped: PoppedElements, bytesMax: number): void {
-    const { database, key, end, elements, expiresAtMs } = popped;
-    const sequence = (this.lastNumber += 1);
-    const delivery = { holder, number, sequence, database, key, end, elements, expiresAtMs };
+  /** The deliveries from the keys with this name, in all databases. */
+  named(key: string): ReadonlySet<Delivery> | undefined {
+    return this.#size === 0 ? undefined : this.#names.get(key)?.deliveries;
+  }
+
+  /** Records a pop with the rules of version 7, which drop it if all deliveries would exceed `bytesMax`. */
+  addWithin(holder: string, number: number, popped: PoppedElements, bytesMax: number): void {
+    const delivery = deliveryOf(holder, number, (this.lastNumber += 1), popped);
     if (this.#bytes + bytesOf(delivery) > bytesMax)
       return this.listener?.settled(delivery, 'dropped', 'too much memory is in use for unconfirmed pops');
-    this.insert(delivery, sequence);
+    this.insert(delivery, this.lastNumber);
     this.listener?.added(delivery);
+  }
+
+  add(holder: string, number: number, popped: PoppedElements): void {
+    const { key, elements, skipped = 0 } = popped;
+    const isOrdered = isFromList(popped) && (skipped > 0 || this.#names.get(key)?.orders !== undefined);
+    const known = isOrdered
+      ? this.orderOf(popped).take(skipped, elements.length, (count) => this.#nextRanks(count))
+      : undefined;
+    const next = this.#nextRanks(elements.length);
+    const delivery = deliveryOf(holder, number, known ?? next, popped);
+    this.insert(delivery, this.lastNumber);
+    this.listener?.added(delivery);
+  }
+
+  /** Returns the first of `count` consecutive ranks. */
+  #nextRanks(count: number): number {
+    this.lastNumber += count;
+    return this.lastNumber - count + 1;
+  }
+
+  /** The name must have a delivery, or get one at once. */
+  orderOf({ database, key, source }: Pick<PoppedElements, 'database' | 'key' | 'source'>): ListOrder {
+    const orders = (this.#nameOf(key).orders ??= new Map<string, ListOrder>());
+    const id = `${database} ${source}`;
+    const order = orders.get(id) ?? new ListOrder(database, source);
+    orders.set(id, order);
+    return order;
+  }
+
+  /** The orders that know a rank, in a sequence that follows from the state alone. */
+  orders(): (readonly [key: string, order: ListOrder])[] {
+    return [...new Set(this.all().map(({ key }) => key))].flatMap((key) =>
+      [...(this.#names.get(key)?.orders ?? [])]
+        .filter(([, { ranks }]) => ranks.length > 0)
+        .toSorted(([one], [other]) => (one < other ? -1 : 1))
+        .map(([, order]) => [key, order] as const),
+    );
+  }
+
+  #nameOf(key: string): Name {
+    let name = this.#names.get(key);
+    if (name === undefined) {
+      name = { deliveries: new Set(), orders: undefined };
+      this.#names.set(key, name);
+    }
+    return name;
   }
 
   /** Stores a delivery, and sets the renewal of its holder. */
@@ -121,21 +189,42 @@ export class Deliveries {
     }
     holder.renewal = renewal;
     holder.deliveries.set(delivery.number, delivery);
-    this.#size += 1;
-    this.#bytes += bytesOf(delivery);
+    this.#link(delivery);
+  }
+
+  #link(delivery: Delivery): void {
+    this.#nameOf(delivery.key).deliveries.add(delivery);
+    this.#count(delivery, 1);
+  }
+
+  #unlink(delivery: Delivery): void {
+    const { deliveries } = this.#names.get(delivery.key) as Name;
+    if (deliveries.size === 1) this.#names.delete(delivery.key);
+    else deliveries.delete(delivery);
+    this.#count(delivery, -1);
+  }
+
+  #count(delivery: Delivery, change: 1 | -1): void {
+    const bytes = bytesOf(delivery);
+    this.#size += change;
+    this.#bytes += change * bytes;
+    this.#load += change * Math.min(bytes, LOAD_BYTES_MAX);
+  }
+
+  has(delivery: Delivery): boolean {
+    return this.named(delivery.key)?.has(delivery) === true;
   }
 
   renew(holder: Holder): void {
     holder.renewal = this.lastNumber += 1;
   }
 
-  /** Removes a delivery. The caller has put its elements back if the fate says so. */
+  /** Removes a delivery. The caller puts its elements back if the fate says so. */
   settle(delivery: Delivery, fate: Fate, reason?: string): void {
     const { deliveries } = this.#holders.get(delivery.holder) as Holder;
     deliveries.delete(delivery.number);
     if (deliveries.size === 0) this.#holders.delete(delivery.holder);
-    this.#size -= 1;
-    this.#bytes -= bytesOf(delivery);
+    this.#unlink(delivery);
     this.listener?.settled(delivery, fate, reason);
   }
 
@@ -153,6 +242,28 @@ export class Deliveries {
   discard(database?: number): void {
     for (const delivery of this.all())
       if (delivery.database === (database ?? delivery.database)) this.settle(delivery, 'discarded');
+    this.#forgetOrders((index) => index === database);
+  }
+
+  discardKey(database: number, key: string): void {
+    for (const delivery of this.#leaveKey(database, key)) this.settle(delivery, 'discarded');
+  }
+
+  move(database: number, key: string, targetDatabase: number, target: string): void {
+    for (const delivery of this.#leaveKey(database, key)) {
+      this.#unlink(delivery);
+      delivery.database = targetDatabase;
+      delivery.key = target;
+      this.#link(delivery);
+    }
+  }
+
+  /** Returns the deliveries of a key, and forgets the order of its list. */
+  #leaveKey(database: number, key: string): Delivery[] {
+    const name = this.#names.get(key);
+    if (name === undefined) return [];
+    forgetOrders(name, (index) => index === database);
+    return [...name.deliveries].filter((delivery) => delivery.database === database);
   }
 
   swap(first: number, second: number): void {
@@ -160,7 +271,30 @@ export class Deliveries {
       if (delivery.database === first) delivery.database = second;
       else if (delivery.database === second) delivery.database = first;
     }
+    this.#forgetOrders((index) => index === first || index === second);
   }
+
+  #forgetOrders(matches: (database: number) => boolean): void {
+    for (const name of this.#names.values()) forgetOrders(name, matches);
+  }
+}
+
+export function isFromList({ source }: Taken): boolean {
+  return source === 'LEFT' || source === 'RIGHT';
+}
+
+function forgetOrders({ orders }: Name, matches: (database: number) => boolean): void {
+  for (const [id, { database }] of orders ?? []) if (matches(database)) orders?.delete(id);
+}
+
+export function deliveryOf(
+  holder: string,
+  number: number,
+  sequence: number,
+  popped: PoppedElements,
+): Delivery {
+  const { database, key, source, elements, scores, expiresAtMs } = popped;
+  return { holder, number, sequence, database, key, source, elements, scores, expiresAtMs };
 }
 
 function bytesOf({ key, elements }: PoppedElements): number {

@@ -4,7 +4,7 @@ import type { Fate } from './deliveries.ts';
 export class Tallies {
   /** The transactions of this replica's clients that were aborted because their `WATCH` was too old. */
   outdatedWatches = 0;
-  /** The elements of blocking pops whose deliveries have ended, whichever replica served them. */
+  /** The elements of pops whose deliveries have ended, whichever replica served them. */
   readonly poppedElements: Record<Fate, number> = {
     written: 0,
     returned: 0,

@@ -13,7 +13,7 @@ export function forgetProcesses({ state, databases }: Store): void {
   for (const wait of state.waits.all()) state.waits.end(wait);
   state.waits.offer(databases);
   state.uploads.dropAll();
-  // The frozen store has refused the last verdicts of those processes, which were alive to write the replies.
+  // Before version 8, `give` does not wait for the verdicts of those processes, which were alive to write.
   for (const delivery of state.deliveries.all())
     if (connectionOf(delivery.holder) === undefined) state.deliveries.settle(delivery, 'written');
   for (const kind of TOPIC_KINDS) state.definitions.clear(kind);

@@ -37,6 +37,7 @@ import { decodeStep, type LoggedRun, type LoggedStep } from '../../replication/s
 import { refuseStep, type StepOf } from '../../replication/steps.ts';
 import { afterResuming, afterStep, isResuming } from '../../replication/transitions.ts';
 import { clearOtherDatabases, enforceOwnership, sweepForeignKeys } from './shard-store.ts';
+import { refuseGive } from './handover-deliveries.ts';
 import { memoryProblem } from './memory-problem.ts';
 import {
   doubtDeliveries,
@@ -84,6 +85,8 @@ export class StepApplier implements StepHandler {
       revision: executor.store.state.revision,
     });
     if (refusal !== undefined) return refusal;
+    const obstacle = step.step === 'give' ? refuseGive(executor.store, before) : undefined;
+    if (obstacle !== undefined) return obstacle;
     const after = isResuming(step) ? undefined : afterStep(before, step, log.stampMs);
     if (after?.role !== before.role) log.roleStep = step;
     if (after !== undefined) this.#setStateOf(log, after);
@@ -105,6 +108,8 @@ export class StepApplier implements StepHandler {
     const { version, stampMs } = log;
     const refusal = refuseShardStep(before, step, { version, stampMs, revision: store.state.revision });
     if (refusal !== undefined) return refusal;
+    const obstacle = step.step === 'give' ? refuseGive(store, before) : undefined;
+    if (obstacle !== undefined) return obstacle;
     if (step.step === 'enable' && store.databases.keyspaceOf(0).indexes.all.length > 0) return HAS_INDEXES;
     if (!log.isOwn && this.#standby().target === null) {
       // A standby keeps the data from just before `enable`, so the rest of the entry must have no effect.

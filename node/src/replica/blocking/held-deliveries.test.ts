@@ -61,8 +61,9 @@ describe('the verdict on a direct pop', () => {
     assert.deepEqual(replica.call('LRANGE jobs 0 -1'), ['a', 'b', 'c']);
   });
 
-  it('is not needed after a switchover, which reports only a reply that was not written', () => {
+  it('is not needed after a switchover of version 7, which reports only a reply that was not written', () => {
     const replica = withJobs();
+    replica.store.state.agreedVersion = 7;
     const [written, abandoned] = [popUndecided(replica), popUndecided(replica)];
     written.settle(true);
     abandoned.settle(false);
@@ -71,7 +72,7 @@ describe('the verdict on a direct pop', () => {
     assert.equal(undecided(replica), 0);
     assert.deepEqual(replica.notices, [
       // The digest is that of `printf %s jobs | sha256sum`.
-      '1 element popped from the list sha256:5d9a17cb70b9733a in database 0 may have been lost, because the client gave up during a switchover',
+      '1 element popped from the key sha256:5d9a17cb70b9733a in database 0 may have been lost, because the client gave up during a switchover',
     ]);
   });
 });

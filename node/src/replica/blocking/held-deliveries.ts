@@ -55,6 +55,7 @@ export class HeldDeliveries implements DeliveryListener {
   #unsentSinceMs = 0;
   /** The earlier processes of this replica that have left deliveries. */
   readonly #predecessors = new Set<string>();
+  #lastNumber = 0;
   #renewAtMs = 0;
   #retryAtMs = 0;
   #hasFailed = false;
@@ -76,6 +77,11 @@ export class HeldDeliveries implements DeliveryListener {
     store.state.deliveries.listener = this;
     for (const number of this.#verdicts.keys()) if (this.#find(number) === undefined) this.#forget(number);
     for (const delivery of store.state.deliveries.all()) this.added(delivery);
+  }
+
+  /** Returns the number of the next pop of this process. */
+  nextNumber(): number {
+    return (this.#lastNumber += 1);
   }
 
   /** Called just before a client gets its outcome. */
@@ -131,7 +137,7 @@ export class HeldDeliveries implements DeliveryListener {
 
   settled(delivery: Delivery, fate: Fate, reason = ''): void {
     const isOwn = delivery.holder === this.#options.process;
-    // A switchover takes all replies for written. Only their holder knows better.
+    // Before version 8, a switchover takes all replies for written. Only their holder knows better.
     if (isOwn && fate === 'written' && this.#verdicts.get(delivery.number) === 'abandoned')
       return this.settled(delivery, 'dropped', 'the client gave up during a switchover');
     this.#store.tallies.poppedElements[fate] += delivery.elements.length;

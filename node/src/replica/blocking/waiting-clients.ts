@@ -23,6 +23,8 @@ import { type Wait, WAITING, type WaitListener } from '../../kv/state/waits.ts';
 import type { WaitPlan } from '../../kv/keyspace/wait-plan.ts';
 import { HeldDeliveries, type HeldDeliveriesOptions } from './held-deliveries.ts';
 import { PendingPops } from './pending-pops.ts';
+import { PopGate } from './pop-gate.ts';
+import { plainPopRequest } from './pop-size.ts';
 import { OFFER_MS_MAX, WAIT_RETRY_MS } from '../limits.ts';
 import { blockingDeadlineMs, Failure, NotPrimary, type Outcome } from '../replica-api.ts';
 import { keysOfCommand } from '../../kv/acl/catalog.ts';
@@ -45,6 +47,7 @@ interface WaitingClient {
   readonly number: string;
   readonly code: number;
   readonly args: readonly string[];
+  readonly plan: WaitPlan;
   readonly sink: WriteSink;
   readonly token: number;
   readonly deadlineMs: number;
@@ -76,6 +79,7 @@ export class WaitingClients implements WaitListener {
   /** The name of this process in the replicated state. All processes of one replica share its prefix. */
   readonly #process: string;
   readonly #deliveries: HeldDeliveries;
+  readonly #gate: PopGate;
   readonly #clients = new Map<number, WaitingClient>();
   /** The open offers to clients of any replica, each with the time at which it was made. */
   readonly #offers = new Map<Wait, number>();
@@ -83,7 +87,6 @@ export class WaitingClients implements WaitListener {
   #tasks: Task[] = [];
   readonly #endingProcesses = new Set<string>();
   #endingWaits = 0;
-  #lastNumber = 0;
   #firstDeadlineMs = Number.POSITIVE_INFINITY;
   #nowMs = 0;
   /** Offers expire by this time, so that a busy replica is not taken for a dead one: see `PausableClock`. */
@@ -92,6 +95,7 @@ export class WaitingClients implements WaitListener {
   constructor(options: WaitingClientsOptions) {
     this.#options = options;
     this.#process = `${options.self}-${options.incarnation}`;
+    this.#gate = new PopGate(options);
     this.#deliveries = new HeldDeliveries(options.applier.store, {
       process: this.#process,
       prefix: `${options.self}-`,
@@ -151,14 +155,14 @@ export class WaitingClients implements WaitListener {
     nowMs: number,
   ): void {
     if (planned instanceof ErrorReply) return sink.settle(token, planned);
-    this.#lastNumber += 1;
-    const id = this.#lastNumber;
+    const id = this.#deliveries.nextNumber();
     const deadlineMs = blockingDeadlineMs(planned.timeoutMs, sink, token, nowMs);
     const client: WaitingClient = {
       id,
       number: String(id),
       code,
       args,
+      plan: planned,
       sink,
       token,
       deadlineMs,
@@ -176,6 +180,12 @@ export class WaitingClients implements WaitListener {
     this.#begin(client);
   }
 
+  /** Logs a pop that never blocks. A session names the holder of its delivery, and keeps its requests in order. */
+  pop(code: number, args: readonly string[], sink: WriteSink, token: number): void {
+    if (sink.sessionTag?.(token) === undefined) this.#options.write(code, args, sink, token);
+    else this.#gate.write(plainPopRequest(code, args), code, args, sink, token);
+  }
+
   /**
    * Handles offers, timeouts and deferred work. Called in every turn, after applying. It is cheap when idle.
    */
@@ -183,6 +193,7 @@ export class WaitingClients implements WaitListener {
     this.#nowMs = nowMs;
     this.#pausableMs = pausableMs;
     this.#deliveries.work(nowMs);
+    this.#gate.work(nowMs);
     if (this.#offers.size > 0) this.#reviewOffers(isLeader);
     if (nowMs >= this.#firstDeadlineMs) this.#expire();
     if (this.#tasks.length === 0) return;
@@ -197,6 +208,7 @@ export class WaitingClients implements WaitListener {
   /** Fails all blocked clients, because the replica has stopped. */
   refuseAll(reason: string): void {
     this.pendingPops.endAll();
+    this.#gate.refuseAll(reason);
     for (const client of this.#clients.values())
       this.#answer(client, new Failure(isTaking(client) ? 'unknown' : 'notDone', reason));
   }
@@ -275,7 +287,7 @@ export class WaitingClients implements WaitListener {
       client.awaitsQuorum || ticket > 0,
     );
     this.#deliveries.sendAhead();
-    this.#options.write(INTERNAL.beginWait, all, sink, 0);
+    this.#writePop(client, INTERNAL.beginWait, all, sink);
   }
 
   #beginAgain(client: WaitingClient): void {
@@ -295,7 +307,12 @@ export class WaitingClients implements WaitListener {
       if (isKnown || (outcome.kind === 'notDone' && client.takesKnown === take - 1)) client.takesKnown = take;
       if (!isKnown) this.#schedule(WAIT_RETRY_MS, () => this.#take(client));
     });
-    this.#options.write(INTERNAL.takeForWait, [this.#process, client.number], sink, 0);
+    this.#writePop(client, INTERNAL.takeForWait, [this.#process, client.number], sink);
+  }
+
+  #writePop({ plan }: WaitingClient, code: number, args: readonly string[], sink: WriteSink): void {
+    if (plan.type === 'stream') this.#options.write(code, args, sink, 0);
+    else this.#gate.write(plan, code, args, sink, 0);
   }
 
   #end(number: string): void {

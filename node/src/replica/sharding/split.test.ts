@@ -307,3 +307,14 @@ test('an invalid step is refused with the name of its field', () => {
   ] as const)
     assert.throws(() => parseStep({ cluster, ...step }), message);
 });
+
+test('give waits for the deliveries of the keys that it moves, which can then still return', () => {
+  const [source, target] = openSplit();
+  source.write('RPUSH {bar}jobs a', 'RPUSH {foo}jobs b');
+  source.write(blocked(1, 'BLPOP {bar}jobs 0'), blocked(2, 'BLPOP {foo}jobs 0'));
+  source.refuses(GIVE, /popped elements/);
+  source.accepts({ code: INTERNAL.settleDeliveries, args: ['1-1', '0', '2'] });
+  streamRead(source, target);
+  assert.deepEqual(target.write('LLEN {foo}jobs'), [1]);
+  assert.equal(source.applier.store.state.deliveries.size, 1);
+});

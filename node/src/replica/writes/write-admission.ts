@@ -1,7 +1,7 @@
 /**
  * Decides whether and when a write enters the queue for the log. A write passes these checks in order:
  *
- *     shutdown ──► version gate ──► blocking commands ──► restart ──► role and space ──► PendingWrites
+ *     shutdown ──► version gate ──► pops and waits ──► restart ──► role and space ──► PendingWrites
  *
  * A large write goes to the `Uploader` instead, whose pieces take the last three steps.
  */
@@ -22,6 +22,7 @@ import type { Paxos } from '../../paxos/paxos.ts';
 import type { Applier } from '../apply/applier.ts';
 import { runsInEveryRole } from '../apply/batch-executor.ts';
 import type { Availability } from '../availability.ts';
+import { isPlainPop } from '../blocking/pop-size.ts';
 import { WaitingClients } from '../blocking/waiting-clients.ts';
 import type { WaitingReads } from '../blocking/waiting-reads.ts';
 import type { ReadonlyLifecycle } from '../health/lifecycle.ts';
@@ -117,6 +118,7 @@ export class WriteAdmission {
     const waiting = commandByCode(code)?.blockingWrite?.(args);
     if (waiting !== undefined) this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
     else if (this.needsUpload(code, args)) this.#upload(code, args, sink, token);
+    else if (isPlainPop(code, args)) this.waitingClients.pop(code, args, sink, token);
     // A session serves its blocking reads outside of the log.
     else if (sink.sessionTag?.(token) !== undefined) this.#enqueue(code, args, sink, token);
     else this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);

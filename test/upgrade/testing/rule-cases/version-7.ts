@@ -63,6 +63,18 @@ function deliveries(machines: StateMachines): void {
   assertSome(machines.apply(['kv.delivery.expire', '7', '0'], ['LLEN', 'queue']), /^\[5\]$/);
 }
 
+/** Version 8 changes the outcome of each of these returns. */
+function unprotectedPops(machines: StateMachines): void {
+  machines.apply(...commandsIn('RPUSH queue a b c d, ZADD sorted 1 a 2 b'));
+  machines.apply(...range(3).map((client) => beginWait(client, ['BLPOP', 'queue', '0'])));
+  machines.apply(beginWait('3', ['BZPOPMIN', 'sorted', '0']), ['DEL', 'queue']);
+  machines.restart();
+  for (const number of ['0', '1', '3']) machines.apply(['kv.delivery.settle', '7', '0', number]);
+  machines.apply(['kv.delivery.expire', '7', '0']);
+  assertSome(machines.apply(['LRANGE', 'queue', '0', '-1']), /^\[\["b","a"\]\]$/);
+  assertSome(machines.apply(['ZCARD', 'sorted']), /^\[1\]$/);
+}
+
 function exactWatches(machines: StateMachines): void {
   machines.apply(...commandsIn('SET a 1, SET b 1, DEL a'));
   machines.restart();
@@ -82,6 +94,7 @@ export const VERSION_7_CASES: readonly RuleCase[] = [
   { name: 'cursors', since: 7, run: cursors },
   { name: 'negated conditions that the index cannot test', since: 7, run: negations },
   { name: 'deliveries of blocking pops', since: 7, run: deliveries },
+  { name: 'pops that are not protected', since: 7, run: unprotectedPops },
   { name: 'watches of absent keys', since: 7, run: exactWatches },
   { name: 'the limits of Bloom filters', since: 7, run: filterLimits },
 ];

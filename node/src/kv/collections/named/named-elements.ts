@@ -8,6 +8,7 @@
  *     hash.save();
  */
 import type { Keyspace } from '../../keyspace/keyspace.ts';
+import type { Taken } from '../../keyspace/popped-elements.ts';
 import { CollectionRecord, type Opening } from '../collection-record.ts';
 import type { ElementRules } from './element-rules.ts';
 import { LargeElements } from './large-elements.ts';
@@ -140,6 +141,11 @@ export class NamedElements {
   /** Makes a new small collection keep its elements in insertion order, even if they are integers. */
   keepOrder(): void {
     if (this.#elements instanceof PackedElements) this.#elements.keepOrder();
+  }
+
+  /** See `KeyDeliveries.notePop`. */
+  notePop(taken: Taken): void {
+    this.#record.notePop(taken);
   }
 
   /**

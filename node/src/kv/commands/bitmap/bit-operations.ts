@@ -65,10 +65,7 @@ function storeCombined(
   if (length > 0) {
     const parts = combined(keyspace, operation, sources, zerosFrom(operation, lengths) ?? length, length);
     keyspace.strings.putParts(destination, length, parts, 0);
-  } else {
-    const record = keyspace.find(destination);
-    if (record !== undefined) keyspace.remove(record);
-  }
+  } else keyspace.delete(destination);
   return length;
 }
 

@@ -86,17 +86,16 @@ function move(source: Keyspace, [key, indexText]: Arguments<2>): Reply | LongWor
 }
 
 function transfer(request: Transfer): Reply | LongWork {
-  const { source, record, target, destination, deletesSource } = request;
+  const { record, target, destination } = request;
   const places = record.type === 'string' ? undefined : elementPlaces(record.value);
   if (places !== undefined)
     return new LongWork(places.bytes * COST.byte, copyPages(request, places), { storedBytes: places.bytes });
   target.copy(record, destination);
-  if (deletesSource) source.remove(record);
-  return 1;
+  return finish(request);
 }
 
 function* copyPages(request: Transfer, places: ElementPlaces): Steps {
-  const { source, record, target, destination, deletesSource } = request;
+  const { source, record, target, destination } = request;
   const roots: SequenceRoot[] = [];
   for (const root of places.roots) {
     const copying = target.collections.copyOf(source.collections.sequence(root));
@@ -110,6 +109,12 @@ function* copyPages(request: Transfer, places: ElementPlaces): Steps {
     roots.push(copied.value);
   }
   target.collections.replace(destination, record.type, placesValue({ ...places, roots }), record.expiresAtMs);
-  if (deletesSource) source.remove(record);
+  return finish(request);
+}
+
+function finish({ source, record, target, destination, deletesSource }: Transfer): Reply {
+  if (!deletesSource) return 1;
+  source.deliveries.move(record.key, target.database, destination);
+  source.remove(record);
   return 1;
 }

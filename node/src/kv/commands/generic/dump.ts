@@ -181,8 +181,7 @@ function* build(
   { key, expiresAtMs, nowMs }: Target,
 ): Steps {
   if (isPast(expiresAtMs, nowMs)) {
-    const replaced = keyspace.find(key);
-    if (replaced !== undefined) keyspace.remove(replaced);
+    keyspace.delete(key);
     return OK;
   }
   const format = ROW_FORMATS[type];

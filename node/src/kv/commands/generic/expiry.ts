@@ -103,6 +103,7 @@ export const EXPIRY_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW update')],
     run(keyspace, [key]) {
       const record = keyspace.find(key);
+      if (record === undefined) keyspace.deliveries.changeExpiry(key, () => 0);
       if (record === undefined || record.expiresAtMs === 0) return 0;
       keyspace.setExpiry(record, 0);
       return 1;
@@ -128,8 +129,14 @@ function expire(name: string, kind: ExpiryKind): Run<Arguments<2>> {
     const expiry = expiryMs(integerArgument(amount), kind, nowMs);
     if (expiry === undefined) return invalidExpireTime(name);
     const record = keyspace.find(key);
-    if (record === undefined) return 0;
-    if (!conditions.every((condition) => meetsCondition(condition, record.expiresAtMs, expiry))) return 0;
+    const applies = (beforeMs: number): boolean =>
+      conditions.every((condition) => meetsCondition(condition, beforeMs, expiry));
+    // Pops may have emptied the key, and their elements must not outlive it.
+    if (record === undefined)
+      keyspace.deliveries.changeExpiry(key, (beforeMs) =>
+        applies(beforeMs) ? Math.max(1, expiry) : beforeMs,
+      );
+    if (record === undefined || !applies(record.expiresAtMs)) return 0;
     if (expiry <= nowMs) keyspace.remove(record);
     else keyspace.setExpiry(record, expiry);
     return 1;

@@ -127,12 +127,7 @@ const TYPE_NONE = new Status('none');
 function deleteKeys(keyspace: Keyspace, keys: readonly string[]): Reply {
   const sorts = keys.length > keyspace.rules.unsortedKeysMax;
   let count = 0;
-  for (const key of sorts ? keys.toSorted() : keys) {
-    const record = keyspace.find(key);
-    if (record === undefined) continue;
-    keyspace.remove(record);
-    count += 1;
-  }
+  for (const key of sorts ? keys.toSorted() : keys) if (keyspace.delete(key)) count += 1;
   return count;
 }
 

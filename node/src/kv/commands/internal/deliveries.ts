@@ -1,19 +1,25 @@
-/** Creates the deliveries of blocking pops, and applies the verdicts on them: see `state/deliveries.ts`. */
-import { OK, type Reply } from '../../../../lib/redis/reply.ts';
-import { ListElements } from '../../collections/list.ts';
+/** Creates the deliveries of pops, and applies the verdicts on them: see `state/deliveries.ts`. */
+import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Command } from '../../declaration/command.ts';
 import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
-import { isPast, type KeyRecord } from '../../heap/key-record.ts';
-import { COPIED_BYTES, DELIVERIES_PER_WORK, PUSHES_PER_WORK } from '../../limits.ts';
-import { detachedText } from '../../replies/detached-reply.ts';
-import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
-import type { Delivery, PoppedElements } from '../../state/deliveries.ts';
+import { DELIVERIES_PER_WORK } from '../../limits.ts';
+import { type Recipient, storeCommand, type StoreScope } from '../../scope/store-scope.ts';
+import { type Delivery, isFromList, type PoppedElements } from '../../state/deliveries.ts';
 import { returnsUnconfirmedPops } from '../../state/unconfirmed-pops.ts';
-import type { Wait } from '../../state/waits.ts';
-import { inDatabase } from '../../wrappers/in-database.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { parseRange } from '../../wrappers/number-ranges.ts';
+import { putBack } from './returned-elements.ts';
+
+/**
+ * No pop runs while `Deliveries.load` exceeds this many memory budgets. Replicas pace their large pops
+ * (`replica/blocking/pop-gate.ts`), so this is only a last resort.
+ */
+const LOAD_BUDGETS_MAX = 2;
+
+const NO_ROOM = new ErrorReply(
+  'OOM too many popped elements are on their way to clients; this request was not executed and can be retried',
+);
 
 const VERDICT = {
   group: 'internal',
@@ -25,7 +31,7 @@ export const DELIVERY_COMMANDS: readonly Command[] = [
   storeCommand({
     ...VERDICT,
     syntax: 'kv.delivery.settle process written-count [range ...]',
-    summary: 'Report which replies to blocking pops a process has written, and which it never will',
+    summary: 'Report which replies to pops a process has written, and which it never will',
     code: INTERNAL.settleDeliveries,
     run: settle,
   }),
@@ -37,25 +43,42 @@ export const DELIVERY_COMMANDS: readonly Command[] = [
     run(store, [name, renewal]) {
       const { deliveries } = store.state;
       if (renewal === '0' || deliveries.holder(name)?.renewal === Number(renewal))
-        resolveDeliveries(store, [], deliveries.of(name), 'the process that served the client has ended');
+        resolveDeliveries(
+          store,
+          [],
+          deliveries.of(name),
+          'the process that served the client has ended or stalled',
+        );
       return OK;
     },
   }),
 ];
 
-/** Records the elements that a blocking pop has just taken, unless the pop is rolled back. */
-export function addDelivery(
-  { state, rules, units, executor }: StoreScope,
-  { process, number }: Pick<Wait, 'process' | 'number'>,
-  { database, key, end, elements, expiresAtMs }: PoppedElements,
+/** Runs a command that may pop. What it takes becomes a delivery, unless the command is rolled back. */
+export function deliverPop<Result>(
+  store: StoreScope,
+  recipient: Recipient,
+  pop: () => Result,
+): Result | ErrorReply {
+  const { state, rules, units } = store;
+  const { deliveries } = state;
+  if (rules.protectsAllPops && deliveries.load > LOAD_BUDGETS_MAX * units.memoryBudgetBytes) return NO_ROOM;
+  deliveries.onPopped = (popped) => units.afterCommit(() => addDelivery(store, recipient, popped));
+  try {
+    return pop();
+  } finally {
+    deliveries.onPopped = undefined;
+  }
+}
+
+function addDelivery(
+  { state: { deliveries }, rules, units }: StoreScope,
+  { holder, position }: Recipient,
+  popped: PoppedElements,
 ): void {
-  if (rules.deliveriesBudgetShare === 0) return;
-  const bytesMax = units.memoryBudgetBytes * rules.deliveriesBudgetShare;
-  const request = executor.sessionRequest;
-  const kept = { database, key: detachedText(key), end, elements: elements.map(detachedText), expiresAtMs };
-  units.afterCommit(() =>
-    state.deliveries.add(request?.holder ?? process, request?.position ?? Number(number), kept, bytesMax),
-  );
+  if (rules.protectsAllPops) deliveries.add(holder, position, popped);
+  else if (rules.deliveriesBudgetShare > 0 && isFromList(popped))
+    deliveries.addWithin(holder, position, popped, units.memoryBudgetBytes * rules.deliveriesBudgetShare);
 }
 
 /** The ranges of the written deliveries come first. A repetition of the command has no effect. */
@@ -96,44 +119,11 @@ export function resolveDeliveries(
     (one, other) => other.sequence - one.sequence,
   )) {
     store.work.charge(1);
+    // An earlier return may have found its key expired.
+    if (!deliveries.has(delivery)) continue;
     if (isAbandoned.has(delivery)) putBack(store, delivery, 'returned');
     else if (returnsUnconfirmedPops(store.state, delivery.database))
       putBack(store, delivery, 'requeued', reason);
     else deliveries.settle(delivery, 'dropped', reason);
   }
-}
-
-/** It acts like a push, but ignores the quota, because the elements were already stored. */
-function putBack(
-  store: StoreScope,
-  delivery: Delivery,
-  fate: 'returned' | 'requeued',
-  reason?: string,
-): void {
-  const { deliveries, shard, timeMs } = store.state;
-  const { database, key, end, elements, expiresAtMs } = delivery;
-  if (database >= store.databases.count)
-    return deliveries.settle(delivery, 'dropped', 'the database no longer exists');
-  if (database === 0 && shard?.ownsKey(key) === false)
-    return deliveries.settle(delivery, 'dropped', 'the hash slot of the list has moved to another shard');
-  const keyspace = store.databases.keyspaceOf(database);
-  const type = keyspace.find(key)?.type;
-  if (type === undefined && isPast(expiresAtMs, timeMs)) return deliveries.settle(delivery, 'discarded');
-  if ((type ?? 'list') !== 'list')
-    return deliveries.settle(delivery, 'dropped', 'the key no longer holds a list');
-
-  const pushed = elements.toReversed();
-  const list = new ListElements(keyspace, key);
-  store.work.charge(pushed.length / PUSHES_PER_WORK);
-  for (const element of pushed) {
-    store.work.charge(element.length / COPIED_BYTES);
-    list.insert(end === 'LEFT' ? 0 : list.length, element);
-  }
-  list.save();
-  if (type === undefined && expiresAtMs !== 0)
-    keyspace.setExpiry(keyspace.find(key) as KeyRecord, expiresAtMs);
-  const { code } = store.commands.byName(end === 'LEFT' ? 'LPUSH' : 'RPUSH') as Command;
-  const push = inDatabase(database, 'write', code, [key].concat(pushed));
-  store.executor.noteServed(push.code, push.args, list.length);
-  deliveries.settle(delivery, fate, reason);
 }

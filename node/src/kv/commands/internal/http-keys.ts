@@ -103,9 +103,7 @@ function remove(store: StoreScope, [key, condition, expected]: Arguments<3>): Re
   const held = conditionHolds(revision, condition, expected);
   if (held === undefined) return SYNTAX_ERROR;
   if (!held) return [0, revision, 0];
-  if (present === undefined) return [1, 0, 0];
-  store.keyspace.remove(present);
-  return [1, store.state.revision, 1];
+  return store.keyspace.delete(key) ? [1, store.state.revision, 1] : [1, 0, 0];
 }
 
 /**

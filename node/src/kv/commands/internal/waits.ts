@@ -8,7 +8,7 @@ import type { Reply } from '../../../../lib/redis/reply.ts';
 import { RefusedCommand } from '../../refused-command.ts';
 import { refuseWait } from '../../state/wait-limits.ts';
 import { type Wait, WAITING } from '../../state/waits.ts';
-import { addDelivery } from './deliveries.ts';
+import { deliverPop } from './deliveries.ts';
 import { commandOfWait } from '../../wrappers/wrapped-commands.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
@@ -66,22 +66,10 @@ function attempt(store: StoreScope, client: Client, { nowMs }: Context): Reply |
   const reserved = (key: string, end?: string): number =>
     store.state.waits.offeredBefore(ticket, database, key, end);
   if (plan.type === 'stream') return plan.read(keyspace, nowMs, (key) => reserved(key, plan.end));
-  let expiresAtMs = 0;
-  const reply = popFirstAvailable(
-    keyspace,
-    plan,
-    ticket === NEWEST ? 'refuse' : 'skip',
-    reserved,
-    (record) => {
-      ({ expiresAtMs } = record);
-    },
+  const recipient = store.executor.recipient ?? { holder: client.process, position: Number(client.number) };
+  return deliverPop(store, recipient, () =>
+    popFirstAvailable(keyspace, plan, ticket === NEWEST ? 'refuse' : 'skip', reserved),
   );
-  if (plan.deliversFrom !== undefined && Array.isArray(reply)) {
-    const [key, taken] = reply as [string, string | readonly string[]];
-    const elements = typeof taken === 'string' ? [taken] : taken;
-    addDelivery(store, client, { database, key, end: plan.deliversFrom, elements, expiresAtMs });
-  }
-  return reply;
 }
 
 /**

@@ -80,7 +80,7 @@ const LISTS = {
 function planPop(args: readonly string[], end: End): PopPlan | ErrorReply {
   return popPlan(
     LISTS,
-    { keys: args.slice(0, -1), end, count: 1, deliversFrom: end },
+    { keys: args.slice(0, -1), end, count: 1 },
     args.at(-1),
     (keyspace, key, reserved) => {
       const elements = popElements(keyspace, new ListElements(keyspace, key), end, 1, reserved);
@@ -94,7 +94,7 @@ function planMultiPop(args: readonly string[]): PopPlan | ErrorReply {
   const reader = new ArgumentReader(args);
   const timeout = reader.next();
   const { keys, end, count } = readMultiPop(reader, ENDS);
-  return popPlan(LISTS, { keys, end, count, deliversFrom: end }, timeout, (keyspace, key, reserved) => {
+  return popPlan(LISTS, { keys, end, count }, timeout, (keyspace, key, reserved) => {
     const elements = popElements(keyspace, new ListElements(keyspace, key), end, count, reserved);
     return elements instanceof ErrorReply ? elements : [key, elements];
   });

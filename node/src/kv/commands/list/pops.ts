@@ -10,7 +10,7 @@ import type { Notification } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { HEAP_BYTES, refuseElements } from '../../work/budgets.ts';
-import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
+import { multiPopCount, optionalCount, popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { ELEMENTS_PER_WORK } from './list-limits.ts';
 import { refusePopped } from '../../work/reply-size.ts';
 import { asKeyword } from '../../declaration/keyword.ts';
@@ -26,6 +26,7 @@ export const LIST_POP_COMMANDS: readonly Command[] = [
     code: 292,
     flags: ['write', 'fast'],
     takesJobs: true,
+    popCount: optionalCount,
     keys: [keyAt(1, 'RW access delete')],
     returnsValues: true,
     run: (keyspace, args) => pop(keyspace, args, 'LEFT'),
@@ -37,6 +38,7 @@ export const LIST_POP_COMMANDS: readonly Command[] = [
     code: 293,
     flags: ['write', 'fast'],
     takesJobs: true,
+    popCount: optionalCount,
     keys: [keyAt(1, 'RW access delete')],
     returnsValues: true,
     run: (keyspace, args) => pop(keyspace, args, 'RIGHT'),
@@ -48,6 +50,7 @@ export const LIST_POP_COMMANDS: readonly Command[] = [
     code: 304,
     flags: ['write'],
     takesJobs: true,
+    popCount: multiPopCount,
     keys: [countedKeys(1, 'RW access delete')],
     event: (args) => popEvent(wordAfterCountedKeys(args, 0)),
     returnsValues: true,
@@ -103,6 +106,7 @@ function popOne(list: ListElements, end: End): string {
   const position = end === 'LEFT' ? 0 : list.length - 1;
   const element = list.get(position);
   list.remove(position, position + 1);
+  list.notePop({ source: end, elements: [element] });
   list.save();
   return element;
 }
@@ -120,16 +124,26 @@ export function popElements(
 ): readonly string[] | ErrorReply {
   const popped = Math.min(count, list.length - reserved);
   const from = end === 'LEFT' ? reserved : list.length - reserved - popped;
-  if (popped === 1 && keyspace.rules.popsWithOneSeek) {
-    const element = list.take(from);
-    list.save();
-    return [element];
-  }
-  const elements = elementsBetween(keyspace, list, from, from + popped);
+  const elements =
+    popped === 1 && keyspace.rules.popsWithOneSeek
+      ? [list.take(from)]
+      : takeBetween(keyspace, list, from, from + popped);
   if (elements instanceof ErrorReply) return elements;
-  list.remove(from, from + popped);
+  if (end === 'RIGHT') elements.reverse();
+  list.notePop({ source: end, elements, skipped: reserved });
   list.save();
-  return end === 'LEFT' ? elements : elements.toReversed();
+  return elements;
+}
+
+function takeBetween(
+  keyspace: Keyspace,
+  list: ListElements,
+  from: number,
+  to: number,
+): string[] | ErrorReply {
+  const elements = elementsBetween(keyspace, list, from, to);
+  if (!(elements instanceof ErrorReply)) list.remove(from, to);
+  return elements;
 }
 
 function elementsBetween(

@@ -10,7 +10,7 @@ import { SYNTAX_ERROR } from '../../error-replies.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { refuseChanges } from '../support/element-limits.ts';
-import { popCountArgument } from '../support/pop-arguments.ts';
+import { optionalCount, popCountArgument } from '../support/pop-arguments.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
 import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
 import { requireLengths } from '../support/string-values.ts';
@@ -123,6 +123,7 @@ export const SET_COMMANDS: readonly Command[] = [
     keys: [keyAt(1, 'RW access delete')],
     tips: ['nondeterministic_output'],
     returnsValues: true,
+    popCount: optionalCount,
     run: popMembers,
   }),
   command({
@@ -192,6 +193,7 @@ function popMembers(keyspace: Keyspace, args: Arguments<1>, { random }: Context)
   const refuseBytes = (bytes: number) => refusePopped(keyspace, positions.length, bytes, 'values');
   const members = orRefuse(readTexts(keyspace, positions, (position) => set.at(position).name, refuseBytes));
   for (const member of members) set.remove(member);
+  set.notePop({ source: 'SET', elements: members });
   set.save();
   return countText === undefined ? (members[0] ?? null) : new SetReply(members);
 }

@@ -10,7 +10,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { COST, refuseCost } from '../../work/long-work.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
+import { multiPopCount, optionalCount, popCountArgument, readMultiPop } from '../support/pop-arguments.ts';
 import { pairReply } from './member-replies.ts';
 import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
 import { refusePopped } from '../../work/reply-size.ts';
@@ -26,6 +26,7 @@ export const SORTED_SET_POP_COMMANDS: readonly Command[] = [
     code: 360,
     flags: ['write', 'fast'],
     takesJobs: true,
+    popCount: optionalCount,
     keys: [keyAt(1, 'RW access delete')],
     returnsValues: true,
     run: (keyspace, args) => pop(keyspace, args, 'MIN'),
@@ -37,6 +38,7 @@ export const SORTED_SET_POP_COMMANDS: readonly Command[] = [
     code: 361,
     flags: ['write', 'fast'],
     takesJobs: true,
+    popCount: optionalCount,
     keys: [keyAt(1, 'RW access delete')],
     returnsValues: true,
     run: (keyspace, args) => pop(keyspace, args, 'MAX'),
@@ -48,6 +50,7 @@ export const SORTED_SET_POP_COMMANDS: readonly Command[] = [
     code: 362,
     flags: ['write'],
     takesJobs: true,
+    popCount: multiPopCount,
     keys: [countedKeys(1, 'RW access delete')],
     event: (args) => `zpop${wordAfterCountedKeys(args, 0).toLowerCase()}`,
     returnsValues: true,
@@ -93,8 +96,13 @@ export function popMembers(
       count * COST.read + set.removalSize(from, from + count) * COST.change + bytes * COST.byte,
     );
   if (refusal !== undefined) return refusal;
-  const popped = set.slice(from, from + count, end === 'MIN' ? 1 : -1).map(pairReply);
+  // A long member is read lazily, and so before its pages are freed.
+  const popped = set
+    .slice(from, from + count, end === 'MIN' ? 1 : -1)
+    .map(({ member, score }) => ({ member, score }));
   set.removeRange(from, from + count);
+  const [elements, scores] = [popped.map(({ member }) => member), popped.map(({ score }) => score)];
+  set.notePop({ source: 'ZSET', elements, scores });
   set.save();
-  return popped;
+  return popped.map(pairReply);
 }

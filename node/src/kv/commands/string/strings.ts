@@ -329,12 +329,8 @@ function setWithTtl(name: string, kind: ExpiryKind): Run<Arguments<3>> {
  * none.
  */
 function putOrRemove(keyspace: Keyspace, key: string, value: string, expiry: number, nowMs: number): void {
-  if (expiry === 0 || expiry > nowMs) {
-    keyspace.put(key, value, expiry);
-    return;
-  }
-  const record = keyspace.find(key);
-  if (record !== undefined) keyspace.remove(record);
+  if (expiry === 0 || expiry > nowMs) keyspace.put(key, value, expiry);
+  else keyspace.delete(key);
 }
 
 type Pair = readonly [key: string, value: string];

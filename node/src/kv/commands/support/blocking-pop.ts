@@ -1,7 +1,6 @@
 /** What the blocking pops of lists and sorted sets have in common. */
 import { ErrorReply, NULL_ARRAY, type Reply } from '../../../../lib/redis/reply.ts';
 import type { Run } from '../../declaration/declaration.ts';
-import type { KeyRecord } from '../../heap/key-record.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import type { PopPlan } from '../../keyspace/wait-plan.ts';
 import { parseExtended } from './extended-float.ts';
@@ -37,14 +36,12 @@ export function popFirstAvailable(
   plan: PopPlan,
   otherTypes: 'refuse' | 'skip',
   reserved: (key: string, end?: string) => number,
-  beforePop?: (record: KeyRecord) => void,
 ): Reply | undefined {
   keyspace.chargeWork(plan.keys.length / 4);
   for (const key of plan.keys) {
     const record = otherTypes === 'skip' ? keyspace.find(key) : keyspace.findOf(plan.type, key);
     if (record?.type !== plan.type) continue;
     if (plan.length(keyspace, key) <= reserved(key)) continue;
-    beforePop?.(record);
     return plan.take(keyspace, key, reserved(key, plan.end));
   }
   return undefined;
@@ -53,7 +50,7 @@ export function popFirstAvailable(
 /** Plans a command that takes elements from one of its keys. `timeoutText` is the client's argument. */
 export function popPlan(
   source: Pick<PopPlan, 'type' | 'length'>,
-  request: Pick<PopPlan, 'keys' | 'end' | 'count'> & Partial<Pick<PopPlan, 'deliversFrom'>>,
+  request: Pick<PopPlan, 'keys' | 'end' | 'count'>,
   timeoutText: string | undefined,
   takeElements: PopPlan['take'],
   nothing: Reply = NULL_ARRAY,
@@ -66,7 +63,6 @@ export function popPlan(
     keys: request.keys,
     end: request.end,
     count: request.count,
-    deliversFrom: request.deliversFrom,
     timeoutMs,
     nothing,
     take: takeElements,

@@ -28,3 +28,13 @@ export function readMultiPop<const End extends string>(
   reader.end();
   return { keys, end, count };
 }
+
+/** The `popCount` of a command with the syntax `key [count]`. */
+export function optionalCount(args: readonly string[]): number {
+  return args.length < 2 ? 1 : Number(args[1]);
+}
+
+/** The `popCount` of `LMPOP` and `ZMPOP`. */
+export function multiPopCount(args: readonly string[]): number {
+  return args.length > Number(args[0]) + 2 ? Number(args.at(-1)) : 1;
+}

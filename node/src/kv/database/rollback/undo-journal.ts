@@ -32,6 +32,8 @@ export class UndoJournal implements PageJournal {
   keptBytes = 0;
   /** An estimate of the journal's own memory in the JavaScript heap. It is the same on every replica. */
   overheadBytes = 0;
+  /** Whether the commit will give deliveries to another name, which has none so far. */
+  movesDeliveries = false;
   /** The store's revision at the start. A record with a higher one is already in the journal. */
   readonly #revision: number;
   /** The part for the first database that has been used, which is usually the only one. */
