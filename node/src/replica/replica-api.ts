@@ -91,7 +91,7 @@ export function failureReply(failure: Failure): ErrorReply {
 
 export type Outcome = Reply | Failure;
 
-/** Accompanies the reply to a blocking pop whose elements return to their list unless it is written. */
+/** Accompanies the reply to a pop whose elements return to their key unless it is written. */
 export interface PopReceipt {
   /** The process has just been paused or busy, so it may not have noticed that the client has left. */
   readonly followsPause: boolean;
@@ -124,6 +124,8 @@ export interface ReplySink {
   readonly beginWait?: (token: number, leave: () => void, isTaking?: () => boolean) => void;
   /** Called just before `settle`. Unless it returns true, the reply counts as written. */
   readonly takeReceipt?: (token: number, receipt: PopReceipt) => boolean;
+  /** Called during `write` if a pop has to wait. No later request may be sent until it has its outcome. */
+  readonly holdLater?: (token: number) => void;
   /** Returns how long a blocking command had waited before its connection was resumed. */
   readonly blockedMs?: (token: number) => number;
   /**

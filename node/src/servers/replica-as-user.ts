@@ -127,6 +127,10 @@ class JudgedSink implements Required<ReplySink> {
     return this.#sink.takeReceipt?.(token, receipt) === true;
   }
 
+  holdLater(token: number): void {
+    this.#sink.holdLater?.(token);
+  }
+
   blockedMs(token: number): number {
     return this.#sink.blockedMs?.(token) ?? 0;
   }

@@ -1,4 +1,4 @@
-/** Pushes and blocking pops on one queue of jobs, by clients that may leave at any time. */
+/** Pushes and pops on one queue of jobs, by clients that may leave at any time. */
 import { keySlot } from '../../../lib/redis/key-slot.ts';
 import { Failure } from '../../../src/replica/replica-api.ts';
 import { Ledger } from '../../gateway/ledger.ts';
@@ -40,7 +40,9 @@ export class JobOperations {
   }
 
   pop(): Operation {
-    return { slot: this.#slot, attempt: (connection, done) => this.#pop(connection, done) };
+    const attempt: Operation['attempt'] = (connection, done) =>
+      this.#random.chance(0.6) ? this.#pop(connection, done) : this.#popAtOnce(connection, done);
+    return { slot: this.#slot, attempt };
   }
 
   /** Reads the remaining jobs, and checks that none is lost. It must succeed only once, after all others. */
@@ -82,6 +84,17 @@ export class JobOperations {
           throw new Violation(`NoJobIsLost: ${connection.name} left while ${pop.leftWhile}, but took a job`);
         this.#ledger.take(popped[1] as string, () => connection.server.process.ended);
       }
+      done(results);
+    });
+  }
+
+  #popAtOnce(connection: DirectConnection, done: Done): void {
+    const pop: Pop = { connection, isInDoubt: false, leftWhile: undefined };
+    this.#pops.push(pop);
+    connection.send([[this.#random.pick(['LPOP', 'RPOP']), this.#key]], (results) => {
+      const [job = null] = results;
+      if (job instanceof Failure) pop.isInDoubt = job.kind === 'unknown';
+      else if (job !== null) this.#ledger.take(job as string, () => connection.server.process.ended);
       done(results);
     });
   }

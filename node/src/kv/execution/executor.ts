@@ -21,7 +21,13 @@ import { NO_SUCH_DATABASE } from '../error-replies.ts';
 import { codeInDatabase, decodeInDatabase, namesDatabase } from '../wrappers/in-database.ts';
 import { INTERNAL, isTransaction, runsScript } from '../wrappers/internal-codes.ts';
 import { decodeUploaded } from '../wrappers/uploaded-request.ts';
-import { clientCommand, isWrapper, leadingArguments } from '../wrappers/wrapped-commands.ts';
+import { leadingNumber } from '../wrappers/wrapped-arguments.ts';
+import {
+  clientCommand,
+  deliveredCommand,
+  isWrapper,
+  leadingArguments,
+} from '../wrappers/wrapped-commands.ts';
 import { PausedRead, PausedWrite } from './paused-command.ts';
 import { PausedMemory } from './paused-memory.ts';
 import { knownCommand } from './registry.ts';
@@ -47,6 +53,8 @@ export class Executor implements NestedExecutor {
   readonly #pausedMemory: PausedMemory;
   /** Set until the end of a request of a resumable connection. */
   #request: SessionRequest | undefined;
+  /** Set until the end of `kv.delivery.pop`. */
+  #process: Recipient | undefined;
   /** In a shard, what the current request has used so far. */
   #reach: RequestReach | undefined;
 
@@ -56,7 +64,7 @@ export class Executor implements NestedExecutor {
   }
 
   get recipient(): Recipient | undefined {
-    return this.#request;
+    return this.#request ?? this.#process;
   }
 
   get neededReplyBytes(): number {
@@ -107,6 +115,7 @@ export class Executor implements NestedExecutor {
       if (uploaded !== undefined) return this.begin(Number(args[1]), uploaded, context, tag);
       if (tag !== undefined) return this.#endWrite(UPLOAD_LOST);
     }
+    if (code === INTERNAL.deliverPop) return this.#popForProcess(args, context);
     if (tag !== undefined) return this.#beginRequest(tag, command, args, context, refusal);
     const reply = this.#performWrite(command, args, context, true);
     return reply instanceof PausedWrite ? reply : this.#endWrite(reply as Reply);
@@ -120,6 +129,15 @@ export class Executor implements NestedExecutor {
     context: Context,
   ): Reply | PausedWrite {
     return this.begin(code, args, context, tag) as Reply | PausedWrite;
+  }
+
+  /** A pop never pauses. */
+  #popForProcess(outerArgs: readonly string[], context: Context): Begun {
+    const { code, args } = deliveredCommand(outerArgs);
+    this.#process = { holder: outerArgs[0] as string, position: leadingNumber(outerArgs[1]) };
+    const reply = this.begin(code, args, context);
+    this.#process = undefined;
+    return reply;
   }
 
   /** The session keeps a `refusal` of the arguments like any other reply. */

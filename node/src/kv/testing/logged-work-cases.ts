@@ -70,6 +70,8 @@ export const LOGGED_REQUESTS: readonly string[] = requests(`
   kv.wait.begin process 4 0 #BZPOPMIN $NAMES 0; kv.wait.end.process process
   kv.wait.begin process 5 0 #BLMPOP 0 1 list:many LEFT COUNT 500; kv.delivery.settle process 0 5
   kv.delivery.settle process 2000 2000*(9); kv.delivery.settle process 0 2
+  kv.delivery.pop process 7 #LPOP list:many 500; kv.delivery.pop process 8 #ZPOPMIN zset:many 500
+  kv.delivery.pop process 9 #SPOP set:many 500; kv.delivery.settle process 0 7-9
   kv.wait.begin process 6 0 #BRPOP list:many 0; kv.delivery.expire process 0
   kv.upload.begin upload 600000 600000; kv.upload.piece upload 0 $A; kv.upload.drop upload
   kv.upload.run upload #SET => missing

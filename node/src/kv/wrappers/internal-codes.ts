@@ -61,6 +61,8 @@ export const INTERNAL = {
   settleDeliveries: 316,
   expireDeliveries: 317,
   closeConnections: 318,
+  /** Names the holder of a direct client's pop that never blocks. */
+  deliverPop: 319,
   /** Numbered databases: see `in-database.ts`. */
   inDatabase: 240,
   readInDatabase: 241,

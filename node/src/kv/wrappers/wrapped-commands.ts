@@ -5,7 +5,7 @@ import { type CommandInDatabase, decodeInDatabase, namesDatabase, withoutDatabas
 import { INTERNAL } from './internal-codes.ts';
 import { type Commands, decodeTransaction, type QueuedCommand } from './multi-exec.ts';
 import { commandOfOnce } from './session-command.ts';
-import { leadingNumber } from './wrapped-arguments.ts';
+import { leadingNumber, withoutLeading } from './wrapped-arguments.ts';
 
 type Unwrap = (args: readonly string[]) => Commands;
 
@@ -19,6 +19,7 @@ const WRAPPERS: ReadonlyMap<number, Unwrap> = new Map<number, Unwrap>([
   [INTERNAL.inDatabase, (args) => [decodeInDatabase(args)]],
   [INTERNAL.readInDatabase, (args) => [decodeInDatabase(args)]],
   [INTERNAL.beginWait, (args) => [commandOfWait(args)]],
+  [INTERNAL.deliverPop, (args) => [deliveredCommand(args)]],
 ]);
 
 /** Every command is looked up here, and an array is faster than the map. */
@@ -35,8 +36,9 @@ export function wrappedCommands(code: number, args: readonly string[]): Commands
   return WRAPPERS.get(code)?.(args) ?? NONE;
 }
 
-/** Returns the command that a client has sent, without the wrappers for its user, session and database. */
+/** Returns the command that a client has sent, without the wrappers for its holder, user, session and database. */
 export function clientCommand(code: number, args: readonly string[]): CommandInDatabase {
+  if (code === INTERNAL.deliverPop) return clientCommand(leadingNumber(args[2]), withoutLeading(3, args));
   if (code !== INTERNAL.asUser && code !== INTERNAL.readAsUser && code !== INTERNAL.once)
     return withoutDatabase(code, args);
   const inner = code === INTERNAL.once ? commandOfOnce(args) : decodeAsUser(args);
@@ -44,12 +46,12 @@ export function clientCommand(code: number, args: readonly string[]): CommandInD
 }
 
 /**
- * The number of arguments that the wrapper for a user, a session or a database adds. The last of them is the
+ * The number of arguments that the wrapper for a holder, a user, a session or a database adds. The last of them is the
  * code of the wrapped command. It is 0 for any other command.
  */
 export function leadingArguments(code: number): number {
   if (namesDatabase(code)) return 2;
-  if (code === INTERNAL.asUser || code === INTERNAL.readAsUser) return 3;
+  if (code === INTERNAL.asUser || code === INTERNAL.readAsUser || code === INTERNAL.deliverPop) return 3;
   return code === INTERNAL.once ? 4 : 0;
 }
 
@@ -70,6 +72,11 @@ export function clientArgumentsStart(code: number, args: readonly string[]): num
  */
 export function commandOfWait(args: readonly string[]): QueuedCommand {
   return { code: Number(args[3]), args: args.slice(4) };
+}
+
+/** The arguments of `kv.delivery.pop` are a process and a number, followed by the pop. */
+export function deliveredCommand(args: readonly string[]): QueuedCommand {
+  return { code: leadingNumber(args[2]), args: withoutLeading(3, args) };
 }
 
 function bothBranches(args: readonly string[]): readonly QueuedCommand[] {

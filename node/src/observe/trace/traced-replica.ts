@@ -157,6 +157,11 @@ export class Tracing implements WriteSink {
     return request?.sink.takeReceipt?.(request.token, receipt) === true;
   };
 
+  readonly holdLater = (token: number): void => {
+    const request = this.#requests.get(token);
+    request?.sink.holdLater?.(request.token);
+  };
+
   readonly blockedMs = (token: number): number => {
     const request = this.#requests.get(token);
     return request?.sink.blockedMs?.(request.token) ?? 0;

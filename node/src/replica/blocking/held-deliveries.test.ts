@@ -77,6 +77,18 @@ describe('the verdict on a direct pop', () => {
   });
 });
 
+it('a pop that never blocks returns its job if it is applied after it has timed out', () => {
+  const replica = withJobs();
+  const sink = { settle: () => undefined, takeReceipt: () => false };
+  for (let count = 0; count < 2; count += 1)
+    replica.clients.pop(commandByName('LPOP')?.code ?? assert.fail(), ['jobs'], sink, 0);
+  const late = replica.log.pop() ?? assert.fail('the pop is logged');
+  late.sink.settle(0, new Failure('unknown', 'timed out'));
+  replica.log.push({ ...late, sink });
+  replica.apply();
+  assert.deepEqual([replica.call('LRANGE jobs 0 -1'), undecided(replica)], [['b', 'c'], 0]);
+});
+
 it('an earlier process of the replica expires again if its pop follows its expiry in the log', () => {
   const replica = withJobs();
   const pop = [String(commandByName('BLPOP')?.code), 'jobs', '0'];

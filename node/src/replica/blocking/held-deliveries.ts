@@ -10,14 +10,17 @@ import { returnsUnconfirmedPops } from '../../kv/state/unconfirmed-pops.ts';
 import type { Store } from '../../kv/store.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { rangesOf } from '../../kv/wrappers/number-ranges.ts';
+import { withLeading } from '../../kv/wrappers/wrapped-arguments.ts';
+import type { WriteSink } from '../bundles/pending-writes.ts';
 import type { Clock } from '../clock.ts';
 import { WAIT_RETRY_MS } from '../limits.ts';
 import { Failure, type Outcome, type PopReceipt, type ReplySink } from '../replica-api.ts';
 import { DoubtfulPops } from './doubtful-pops.ts';
+import { ObservedSink, type OutcomeObserver } from './observed-sink.ts';
 
 /** Verdicts are logged alone after this time. */
 const DELAY_MS = 250;
-/** They ride with the next blocking command after this time, or once they are so many. */
+/** They ride with the next pop after this time, or once they are so many. */
 const RIDING_MS = 20;
 const RIDING_VERDICTS_MIN = 64;
 /** A process shows that it is alive this often while a reply waits for a client that does not read. */
@@ -36,17 +39,19 @@ export interface HeldDeliveriesOptions {
   readonly observe: Observer;
   readonly wake: () => void;
   readonly write: (code: number, args: readonly string[], done: (outcome: Outcome) => void) => void;
-  /** Whether the client with this number still waits for its outcome. */
+  /** Whether the blocked client with this number still waits for its outcome. */
   readonly hasClient: (number: number) => boolean;
 }
 
-export class HeldDeliveries implements DeliveryListener {
+export class HeldDeliveries implements DeliveryListener, OutcomeObserver {
   readonly #options: HeldDeliveriesOptions;
   readonly #doubtful: DoubtfulPops;
   readonly #pause = new RecentPause();
   #store: Store;
   /** What has become of the reply of each delivery. It is remembered until the delivery is gone. */
   readonly #verdicts = new Map<number, Verdict>();
+  /** The pops that never block, until they have their outcomes. */
+  readonly #unanswered = new Set<number>();
   /** The number of verdicts that are `undecided`. */
   #undecided = 0;
   /** The deliveries whose verdicts must be sent, unless they are gone by then. */
@@ -82,6 +87,21 @@ export class HeldDeliveries implements DeliveryListener {
   /** Returns the number of the next pop of this process. */
   nextNumber(): number {
     return (this.#lastNumber += 1);
+  }
+
+  /** Returns the arguments of `kv.delivery.pop` for a pop that never blocks, and the sink for its outcome. */
+  wrap(code: number, args: readonly string[], sink: WriteSink): { args: string[]; sink: WriteSink } {
+    const number = this.nextNumber();
+    this.#unanswered.add(number);
+    return {
+      args: withLeading([this.#options.process, `${number}`, `${code}`], args),
+      sink: new ObservedSink(sink, this, number),
+    };
+  }
+
+  observe(number: number, outcome: Outcome, sink: ReplySink, token: number): void {
+    this.#unanswered.delete(number);
+    this.answering(number, outcome, sink, token);
   }
 
   /** Called just before a client gets its outcome. */
@@ -132,7 +152,8 @@ export class HeldDeliveries implements DeliveryListener {
     const { process, prefix, hasClient } = this.#options;
     if (holder !== process) {
       if (holder.startsWith(prefix)) this.#predecessors.add(holder);
-    } else if (!hasClient(number) && !this.#verdicts.has(number)) this.abandon(number);
+    } else if (!this.#unanswered.has(number) && !hasClient(number) && !this.#verdicts.has(number))
+      this.abandon(number);
   }
 
   settled(delivery: Delivery, fate: Fate, reason = ''): void {

@@ -19,6 +19,16 @@ test('large pops enter the log only as far as there is memory for their deliveri
   assert.deepEqual([replica.answers.length, replica.store.tallies.poppedElements.written], [21, 21]);
 });
 
+test('a pop that is held back never enters the log once its client has left', () => {
+  const replica = new Waiting();
+  replica.store.state.deliveries.refusedGives = 1;
+  replica.clients.work(0, true);
+  replica.wait('BLPOP jobs 0');
+  replica.leave?.();
+  replica.clients.work(1_000, true);
+  assert.deepEqual([replica.log, replica.clients.count], [[], 0]);
+});
+
 test('pops wait while a handover waits for deliveries, but not after it has been given up', () => {
   const replica = new Waiting();
   replica.store.state.deliveries.refusedGives = 1;

@@ -25,6 +25,8 @@ export interface PopGateOptions {
   readonly write: (code: number, args: readonly string[], sink: WriteSink, token: number) => void;
 }
 
+const LEFT = new Failure('notDone', 'the client has left');
+
 interface HeldPop {
   readonly request: PopRequest;
   readonly code: number;
@@ -74,6 +76,12 @@ export class PopGate implements OutcomeObserver {
       this.#held.delete(pop);
       this.#pass(bytes, pop.code, pop.args, pop.sink, pop.token);
     }
+  }
+
+  /** Refuses a pop that is still held, because nobody would get its elements. */
+  withdraw(sink: WriteSink): void {
+    const pop = this.#held.values().find((each) => each.sink === sink);
+    if (pop !== undefined && this.#held.delete(pop)) sink.settle(pop.token, LEFT);
   }
 
   refuseAll(reason: string): void {

@@ -63,6 +63,8 @@ interface WaitingClient {
   isRegistered: boolean;
   /** True while the command that registers it is in flight. That command takes an element if it finds one. */
   isBeginning: boolean;
+  /** The sink of the last command that the `PopGate` has held back. */
+  heldSink: WriteSink | undefined;
   /** How many commands were sent to take an element for it, and how many of them have a known outcome. */
   takesSent: number;
   takesKnown: number;
@@ -172,6 +174,7 @@ export class WaitingClients implements WaitListener {
       isAnnounced: false,
       isRegistered: false,
       isBeginning: false,
+      heldSink: undefined,
       takesSent: 0,
       takesKnown: 0,
     };
@@ -180,10 +183,18 @@ export class WaitingClients implements WaitListener {
     this.#begin(client);
   }
 
-  /** Logs a pop that never blocks. A session names the holder of its delivery, and keeps its requests in order. */
+  /** Logs a pop that never blocks. The cluster must have a version that protects it. */
   pop(code: number, args: readonly string[], sink: WriteSink, token: number): void {
-    if (sink.sessionTag?.(token) === undefined) this.#options.write(code, args, sink, token);
-    else this.#gate.write(plainPopRequest(code, args), code, args, sink, token);
+    const request = plainPopRequest(code, args);
+    // A session names the holder itself, and keeps its requests in order.
+    if (sink.sessionTag?.(token) !== undefined)
+      return void this.#gate.write(request, code, args, sink, token);
+    // Only a server that takes receipts can tell whether it writes a reply.
+    if (sink.takeReceipt === undefined) return this.#options.write(code, args, sink, token);
+    const wrapped = this.#deliveries.wrap(code, args, sink);
+    this.#deliveries.sendAhead();
+    if (!this.#gate.write(request, INTERNAL.deliverPop, wrapped.args, wrapped.sink, token))
+      sink.holdLater?.(token);
   }
 
   /**
@@ -310,9 +321,12 @@ export class WaitingClients implements WaitListener {
     this.#writePop(client, INTERNAL.takeForWait, [this.#process, client.number], sink);
   }
 
-  #writePop({ plan }: WaitingClient, code: number, args: readonly string[], sink: WriteSink): void {
-    if (plan.type === 'stream') this.#options.write(code, args, sink, 0);
-    else this.#gate.write(plan, code, args, sink, 0);
+  #writePop(client: WaitingClient, code: number, args: readonly string[], sink: WriteSink): void {
+    if (client.plan.type === 'stream') return this.#options.write(code, args, sink, 0);
+    if (this.#gate.write(client.plan, code, args, sink, 0)) return;
+    client.heldSink = sink;
+    // Only a blocked client can leave. Behind a gateway, the end of its session makes the pop take nothing.
+    if (sink.sessionTag?.(0) === undefined) this.#announce(client);
   }
 
   #end(number: string): void {
@@ -390,6 +404,7 @@ export class WaitingClients implements WaitListener {
   #leave(client: WaitingClient): void {
     if (!this.#clients.delete(client.id)) return;
     this.#deliveries.abandon(client.id);
+    if (client.heldSink !== undefined) this.#gate.withdraw(client.heldSink);
     if (client.isRegistered) this.#end(client.number);
   }
 

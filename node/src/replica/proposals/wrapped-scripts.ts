@@ -15,6 +15,7 @@ export function mayRunScript(code: number, args: ArgumentCursor): boolean {
       return mayRunScript(codeAfter(1, args), args);
     case INTERNAL.asUser:
     case INTERNAL.readAsUser:
+    case INTERNAL.deliverPop:
       return mayRunScript(codeAfter(2, args), args);
     case INTERNAL.once:
     case INTERNAL.beginWait:

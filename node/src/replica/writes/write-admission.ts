@@ -12,6 +12,7 @@ import type { FairQueue } from '../../flow/fair-queue.ts';
 import { COST_BYTES } from '../../flow/limits.ts';
 import { commandByCode } from '../../kv/execution/registry.ts';
 import { WHOLE_REQUEST_BYTES_MAX } from '../../kv/limits.ts';
+import { rulesOf } from '../../kv/rules/selection.ts';
 import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { encodedBytes } from '../../kv/wrappers/uploaded-request.ts';
 import type { MemoryPressure } from '../../flow/guard/pressure.ts';
@@ -67,7 +68,7 @@ export class WriteAdmission {
   readonly #options: WriteAdmissionOptions;
 
   constructor(options: WriteAdmissionOptions) {
-    const { self, incarnation, clock, core, applier, readiness, queue, availability } = options;
+    const { self, incarnation, clock, applier, readiness, queue, availability } = options;
     this.#options = options;
     this.arrivalClock = new ArrivalClock(clock);
     const { servingGate, pendingWrites } = options;
@@ -78,8 +79,7 @@ export class WriteAdmission {
     };
     this.heldWrites = new HeldWrites({ restartGuard, pendingWrites, write: this.#admit });
     this.versionGate = new VersionGate({
-      // The proposer holds all writes back until the cluster has this version.
-      version: () => Math.max(core.configurations.version, VERSION_SERVED_MIN),
+      version: () => this.#version(),
       isVersionKnown: () => readiness.wasCaughtUp,
       nowMs: () => clock.nowMs(),
       write: this.#route,
@@ -92,7 +92,7 @@ export class WriteAdmission {
       clock,
       observe: options.observe,
       wake: options.wake,
-      write: this.#enqueue,
+      write: this.#logPop,
     });
     // All uploads together get the share of one client.
     const share = queue.open(() => this.uploader.work(clock.nowMs()));
@@ -117,11 +117,23 @@ export class WriteAdmission {
     const { waitingReads, clock } = this.#options;
     const waiting = commandByCode(code)?.blockingWrite?.(args);
     if (waiting !== undefined) this.waitingClients.begin(code, args, waiting, sink, token, clock.nowMs());
+    else if (isPlainPop(code, args) && rulesOf(this.#version()).protectsAllPops)
+      this.waitingClients.pop(code, args, sink, token);
     else if (this.needsUpload(code, args)) this.#upload(code, args, sink, token);
-    else if (isPlainPop(code, args)) this.waitingClients.pop(code, args, sink, token);
     // A session serves its blocking reads outside of the log.
     else if (sink.sessionTag?.(token) !== undefined) this.#enqueue(code, args, sink, token);
     else this.#enqueue(code, args, waitingReads.wrapSink(code, args, sink), token);
+  };
+
+  /** The proposer holds all writes back until the cluster has a version that is served. */
+  #version(): number {
+    return Math.max(this.#options.core.configurations.version, VERSION_SERVED_MIN);
+  }
+
+  /** A command that may block is always logged whole. */
+  readonly #logPop = (code: number, args: readonly string[], sink: WriteSink, token: number): void => {
+    if (code !== INTERNAL.beginWait && this.needsUpload(code, args)) this.#upload(code, args, sink, token);
+    else this.#enqueue(code, args, sink, token);
   };
 
   /** Servers keep large reads out of the log. */

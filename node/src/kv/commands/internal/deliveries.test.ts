@@ -169,7 +169,7 @@ describe('the pops of a process', () => {
     assert.equal(queue.call('LLEN jobs'), 33);
   });
 
-  it('keep their order, whenever each of them returns', () => {
+  it('keep their order, whenever each of them returns', async () => {
     const step = fc.record({ isPop: fc.boolean(), count: fc.integer({ min: 1, max: 3 }), pick: fc.nat() });
     const property = fc.property(fc.constantFrom('LEFT', 'RIGHT'), fc.array(step), (end, steps) => {
       let queue = new Queue();
@@ -187,7 +187,7 @@ describe('the pops of a process', () => {
       for (const number of pending) queue.abandon(number);
       assert.deepEqual(queue.jobs, jobs);
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it('keep their order if a later client has taken its element first', () => {
@@ -324,7 +324,7 @@ describe('a returned element', () => {
   });
 });
 
-function popped(version: number, fill: string, line: string): Queue {
+function afterPop(version: number, fill: string, line: string): Queue {
   const queue = new Queue().connect();
   queue.store.state.agreedVersion = version;
   queue.call(fill);
@@ -350,18 +350,18 @@ describe('a pop of any kind', () => {
       it(`returns what ${line} has taken, also from a snapshot`, () => {
         const untouched = new Queue();
         untouched.call(fill);
-        const queue = new Queue(restored(snapshotOf(popped(8, fill, line).store)).store);
+        const queue = new Queue(restored(snapshotOf(afterPop(8, fill, line).store)).store);
         assert.notDeepEqual(queue.call(read), untouched.call(read));
         queue.abandon(1);
         queue.close();
         assert.deepEqual([queue.call(read), queue.call('PTTL k')], [untouched.call(read), 5000]);
-        assert.equal(popped(7, fill, line).store.state.deliveries.size, 0);
+        assert.equal(afterPop(7, fill, line).store.state.deliveries.size, 0);
       });
     }
   }
 
   it('leaves a newer score as it is', () => {
-    const queue = popped(8, 'ZADD k 1 a 2 b', 'ZPOPMIN k 2');
+    const queue = afterPop(8, 'ZADD k 1 a 2 b', 'ZPOPMIN k 2');
     queue.call('ZADD k 3 a');
     queue.close();
     assert.deepEqual(queue.call('ZRANGE k 0 -1'), ['b', 'a']);

@@ -28,6 +28,14 @@ const VERDICT = {
 } as const;
 
 export const DELIVERY_COMMANDS: readonly Command[] = [
+  // The executor unwraps it before any check: see `Executor.begin`.
+  storeCommand({
+    ...VERDICT,
+    syntax: 'kv.delivery.pop process number code [arg ...]',
+    summary: 'Execute a pop for a direct client of a process',
+    code: INTERNAL.deliverPop,
+    run: () => OK,
+  }),
   storeCommand({
     ...VERDICT,
     syntax: 'kv.delivery.settle process written-count [range ...]',

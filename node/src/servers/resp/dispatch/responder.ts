@@ -34,6 +34,8 @@ export class Responder implements ReplySink {
   /** When the client was last unblocked. Time spent blocked does not count towards a command's duration. */
   #unblockedMs = Number.NEGATIVE_INFINITY;
   #hasLeft = false;
+  /** Set once the reply to a pop has been withheld. No later reply can be sent then. */
+  #hasGivenUp = false;
   /** Set from `takeReceipt` until the outcome that it announces. */
   #receipt: PopReceipt | undefined;
   /** When the last popped elements were queued for the client. */
@@ -152,29 +154,43 @@ export class Responder implements ReplySink {
     return true;
   }
 
-  /** The elements return to their list if the client has given up, which a pause may have hidden so far. */
+  holdLater(): void {
+    this.#parts.wait.begin('outcome');
+  }
+
+  /** The elements return to their key if the client has given up, which a pause may have hidden so far. */
   #settlePop(token: number, outcome: Outcome, receipt: PopReceipt): void {
-    const { replies, connection, server } = this.#parts;
-    const request = replies.at(token);
-    const wasBlocked = this.#blocked !== undefined;
+    const { loop } = this.#parts.server;
+    const wasBlocked = this.#blocked?.token === token;
     this.#receipt = undefined;
     if (wasBlocked) this.#endBlock();
-    const deliver = (): void => {
-      const sinceMs = Math.max(receipt.earliestArrivalMs(request.arrivedMs), this.#poppedMs);
-      this.#poppedMs = server.loop.nowMs();
-      const hasGivenUp = this.#hasLeft && (wasBlocked || this.#poppedMs - sinceMs >= LATE_POP_MS);
-      if (!replies.isClosed && !hasGivenUp) {
-        request.receipt = receipt;
-        return this.settle(token, outcome);
-      }
+    // The sockets are polled between two deferred callbacks.
+    if (!receipt.followsPause) this.#deliverPop(token, outcome, receipt, wasBlocked);
+    else loop.defer(() => loop.defer(() => this.#deliverPop(token, outcome, receipt, wasBlocked)));
+  }
+
+  #deliverPop(token: number, outcome: Outcome, receipt: PopReceipt, wasBlocked: boolean): void {
+    const { replies, connection, server } = this.#parts;
+    const request = replies.at(token);
+    // After `CLIENT REPLY OFF`, a pop is only meant to remove its elements.
+    if (request.silent && !wasBlocked && !this.#hasGivenUp) receipt.settle(true);
+    else if (!this.#hasGivenUp && !replies.isClosed && !this.#isLate(request, receipt, wasBlocked))
+      request.receipt = receipt;
+    else {
       receipt.settle(false);
       connection.endAfterReplies();
-      request.silent = true;
-      this.settle(token, NULL_ARRAY);
-    };
-    // The sockets are polled between two deferred callbacks.
-    if (receipt.followsPause) server.loop.defer(() => server.loop.defer(deliver));
-    else deliver();
+      if (!request.silent || !this.#hasGivenUp) replies.silenceFrom(request);
+      this.#hasGivenUp = true;
+      return this.settle(token, NULL_ARRAY);
+    }
+    this.#poppedMs = server.loop.nowMs();
+    this.settle(token, outcome);
+  }
+
+  #isLate({ arrivedMs }: PendingRequest, receipt: PopReceipt, wasBlocked: boolean): boolean {
+    if (!this.#hasLeft) return false;
+    const sinceMs = Math.max(receipt.earliestArrivalMs(arrivedMs), this.#poppedMs);
+    return wasBlocked || this.#parts.server.loop.nowMs() - sinceMs >= LATE_POP_MS;
   }
 
   beginWait(token: number, leave: () => void, isTaking?: () => boolean): void {

@@ -487,6 +487,14 @@ export class ReplyQueue {
     if (first >= 0) for (const request of unsent.slice(first)) request.silent = true;
   }
 
+  /** Suppresses the reply to this request and all later ones. Their popped elements return. */
+  silenceFrom({ token }: PendingRequest): void {
+    for (const request of this.#allUnsent().slice((token - this.#first) & TOKEN_MASK)) {
+      request.silent = true;
+      settleReceipt(request, false);
+    }
+  }
+
   /** Called when the connection closes. Drops its replies, and cancels its reads in steps. */
   close(): void {
     this.isClosed = true;
