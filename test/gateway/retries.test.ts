@@ -4,6 +4,8 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { connect as connectSecurely } from 'node:tls';
+import { Authority, withoutOpenssl } from '../../node/lib/tls/testing/certificates.ts';
 import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
@@ -67,33 +69,56 @@ test('a retry is refused if its first attempt has run, and runs if that has not'
   });
 });
 
+/** Returns when the gateway has written the reply, which a pause of the replica makes late. */
+async function answerLate(
+  cluster: RealCluster,
+  gateway: RealGateway,
+  socket: Socket,
+  words: string[],
+): Promise<void> {
+  const sentBytes = await gateway.metric('sent_bytes_total');
+  cluster.signal(0, 'SIGSTOP');
+  socket.write(encodeCommands([words]));
+  await pause(TIMEOUT_MS);
+  cluster.signal(0, 'SIGCONT');
+  await poll('the reply is written', async () => (await gateway.metric('sent_bytes_total')) > sentBytes);
+}
+
 test('a reply that crosses the timeout of its client counts as unread', async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const gateway = await RealGateway.start(cluster, { t });
-
-  /** Sends an increment whose reply is late, and returns when the gateway has written that reply. */
-  const answerLate = async (socket: Socket, key: string): Promise<void> => {
-    await once(socket, 'connect');
-    const sentBytes = await gateway.metric('sent_bytes_total');
-    cluster.signal(0, 'SIGSTOP');
-    socket.write(encodeCommands([['INCR', key]]));
-    await pause(TIMEOUT_MS / 2);
-    cluster.signal(0, 'SIGCONT');
-    await poll('the reply is written', async () => (await gateway.metric('sent_bytes_total')) > sentBytes);
-  };
-
-  // Like redis-py, the client shuts the socket down before it closes it.
   const deaf = connect(gateway.port, '127.0.0.1').pause();
-  await answerLate(deaf, 'unread');
+  await once(deaf, 'connect');
+  await answerLate(cluster, gateway, deaf, ['INCR', 'n']);
+  // Like redis-py, the client shuts the socket down before it closes it.
   await once(deaf.end(), 'finish');
   deaf.destroy();
-  assert.match(await askOnce(gateway.port, 'INCR', 'unread'), REFUSED);
-
-  const attentive = connect(gateway.port, '127.0.0.1');
-  const reply = once(attentive, 'data');
-  await answerLate(attentive, 'read');
-  await reply;
-  attentive.destroy();
-  assert.equal(await askOnce(gateway.port, 'INCR', 'read'), ':2\r\n');
+  assert.match(await askOnce(gateway.port, 'INCR', 'n'), REFUSED);
   assert.equal(await gateway.metric('refused_retries_total'), 1);
+});
+
+test('a client that reads a late reply and closes has not timed out', { skip: withoutOpenssl }, async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const authority = new Authority(t, 'applications');
+  const { certificate, key } = authority.issue();
+  const args = [`--tls-cert-file=${certificate}`, `--tls-key-file=${key}`, '--tls-allow-plaintext'];
+  const gateway = await RealGateway.start(cluster, { t, args });
+  const address = { port: gateway.port, host: '127.0.0.1' };
+  await askOnce(gateway.port, 'RPUSH', 'jobs', 'a', 'b', 'c', 'd', 'e');
+  for (const open of [() => connect(address), () => connectSecurely({ ...address, ca: authority.pem })]) {
+    for (const words of [
+      ['INCR', 'n'],
+      ['BLPOP', 'jobs', '0'],
+    ]) {
+      const socket = open();
+      socket.write('PING\r\n');
+      await once(socket, 'data');
+      socket.once('data', () => socket.destroySoon());
+      await answerLate(cluster, gateway, socket, words);
+      await gateway.reaches(0, 'connections');
+    }
+  }
+  assert.equal(await askOnce(gateway.port, 'INCR', 'n'), ':3\r\n');
+  await gateway.stop();
+  assert.equal(await askOnce(cluster.address(0).redisPort, 'LLEN', 'jobs'), ':3\r\n');
 });

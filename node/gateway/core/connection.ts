@@ -6,15 +6,15 @@ import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import { LATE_POP_MS } from '../../lib/redis/late-pop.ts';
 import type { BufferBudget } from './buffer-budget.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
-import { EndedInput, type Forbidden, NOT_EXECUTED } from './ended-input.ts';
+import { CLOSED_BY_APPLICATION, type DepartedConnection, Departure } from './departure.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
-import { DRAIN_QUIET_MS, ELECTION_MS_MAX, ORPHANS_MAX, RETRY_WAIT_MS, SETTLE_MS } from './limits.ts';
+import { LateReplies } from './late-replies.ts';
+import { DRAIN_QUIET_MS, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
 import { exhaustionText, ReconnectBackoff } from './reconnect-backoff.ts';
 import type { AbandonedWrites } from './retries/abandoned-writes.ts';
 import { type GuardedConnection, RetryGuard } from './retries/retry-guard.ts';
 import { ResumableStream } from './resumable-stream.ts';
 import type { LaneGroup } from './sharding/lanes/lane-group.ts';
-import type { RoutedConnection } from './sharding/routed-connection.ts';
 import { Router } from './sharding/router.ts';
 import type { SlowPipelines } from './sharding/slow-pipelines.ts';
 import type { Shard, Shards } from './shards.ts';
@@ -40,8 +40,6 @@ export interface ConnectionContext {
   previousTickMs: number;
 }
 
-const CLOSED_BY_APPLICATION = 'the application closed it';
-
 const START: Checkpoint = {
   answered: 0,
   replayFrom: 0,
@@ -52,7 +50,7 @@ const START: Checkpoint = {
   isResumable: true,
 };
 
-export class Connection implements RoutedConnection, BufferUser, GuardedConnection {
+export class Connection implements DepartedConnection, BufferUser, GuardedConnection {
   readonly number: number;
   upstream: ResumableStream;
   readonly #socket: ApplicationSocket;
@@ -67,7 +65,8 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
   readonly #opener: StreamOpener;
   readonly #backoff = new ReconnectBackoff();
   readonly #waits = new WaitTimes();
-  #ended: EndedInput | undefined;
+  readonly #late = new LateReplies();
+  #departure: Departure | undefined;
   /** The earliest time since which the application can have been waiting for its next reply. */
   #awaitingSinceMs = 0;
   /** A connection without a stream is *dormant* until it has a request, or until this is set. */
@@ -88,6 +87,10 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     return this.upstream.stream;
   }
 
+  get router(): Router | undefined {
+    return this.#router;
+  }
+
   get lanes(): LaneGroup | undefined {
     return this.#router?.lanes;
   }
@@ -104,8 +107,21 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     return this.#waits.blockedMs;
   }
 
+  get unservedMs(): number {
+    return this.#waits.unservedMs;
+  }
+
+  get awaitedMs(): number {
+    return this.#context.tickMs - this.#awaitingSinceMs;
+  }
+
+  /** The position up to which the replies may be confirmed. */
+  get confirmable(): number {
+    return this.#late.unconfirmedFrom ?? this.#checkpoint.answered;
+  }
+
   get hasInputEnded(): boolean {
-    return this.#ended !== undefined;
+    return this.#departure !== undefined;
   }
 
   get drainMs(): number | undefined {
@@ -177,6 +193,7 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
   receive(bytes: string): void {
     if (!this.isOpen) return;
     if (!this.hasUnanswered) this.#awaitingSinceMs = this.#context.previousTickMs;
+    this.#late.noteInput();
     this.#addInput(this.#retries.add(bytes));
     this.sendInput();
   }
@@ -184,9 +201,12 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
   /** The application has ended its input, but may still read. */
   finish(): void {
     if (!this.isOpen) return;
+    const wasAnswered = this.isIdle && this.withheldBytes === 0;
     this.#endInput();
+    if (wasAnswered && (this.#retries.hasUndecided || this.#late.unconfirmedFrom !== undefined))
+      return this.#late.beginProbe();
     if (!this.hasUnanswered) return this.end('application', CLOSED_BY_APPLICATION);
-    if (this.upstream.stream === undefined) this.#dropInput('pops');
+    if (this.upstream.stream === undefined) this.#departure?.noteMove();
     this.routeAndSend();
   }
 
@@ -199,6 +219,7 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
   /** As in Redis, the requests that have arrived still run, up to the first one that blocks. */
   closed(): void {
     const { orphans } = this.#context;
+    this.#late.noteReset();
     if (this.isOpen) this.#endInput();
     if (!this.isOpen || !this.#mayOutliveSocket() || orphans.size >= ORPHANS_MAX)
       return this.destroy('application', CLOSED_BY_APPLICATION);
@@ -240,26 +261,26 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
 
   redirected(slot: number): void {
     const detail = `hash slot ${slot} belongs to another shard`;
-    if (this.#ended?.hasTimedOut === true) return this.#refuseUnanswered(this.#ended);
-    if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
+    if (this.#departure?.hasTimedOut === true) return this.#departure.refuseUnanswered();
+    if (this.#departure?.hasGivenUp === true) return this.end('application', CLOSED_BY_APPLICATION);
     const obstacle = this.obstacleToMoving();
     if (obstacle !== undefined) return this.end('not_resumable', `${detail}, but ${obstacle}`);
     this.upstream.abandon();
     this.#observeMove('redirected', detail);
     this.#startRouting();
     this.#router?.redirected(slot);
-    if (this.#router !== undefined) this.#dropInput('pops');
+    if (this.#router !== undefined) this.#departure?.noteMove();
     this.routeAndSend();
   }
 
   move(reason: MoveReason, detail: string): void {
-    if (this.#hasGivenUp()) return this.end('application', CLOSED_BY_APPLICATION);
+    if (this.#departure?.hasGivenUp === true) return this.end('application', CLOSED_BY_APPLICATION);
     const wasRunning = this.hasUnanswered && !this.isWaiting && !this.#checkpoint.isBlocked;
     if (reason === 'detached' && wasRunning) this.#backoff.attemptFailed();
     if (this.#backoff.isExhausted) return this.end('replica', exhaustionText(detail));
-    if (!this.#abandonStream(reason, detail)) return;
+    if (!this.abandonStream(reason, detail)) return;
     this.#backoff.streamLost();
-    this.#dropInput('pops');
+    this.#departure?.noteMove();
     this.routeAndSend();
   }
 
@@ -276,7 +297,7 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
 
   noteMove(reason: MoveReason, detail: string): void {
     this.#observeMove(reason, detail);
-    this.#dropInput('pops');
+    this.#departure?.noteMove();
   }
 
   noteReply(): void {
@@ -303,11 +324,11 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
 
   /** Chooses the shard, and opens a stream if the connection needs one there and a replica is usable. */
   routeAndSend(): void {
-    if (!this.isOpen) return;
+    if (!this.isOpen || this.#late.isProbing) return;
     if (this.#context.shards.count > 0) this.#startRouting();
     const router = this.#router;
     router?.advance();
-    if (this.hasInputEnded) this.#reviewEndedInput();
+    this.#departure?.review();
     if (!this.isOpen) return;
     const needsStream = this.upstream.stream === undefined && (this.#wantsStream || this.hasUnanswered);
     const hasShard = router === undefined || router.upstreams.current !== undefined;
@@ -354,7 +375,11 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     this.#buffers.tick(elapsedMs, !this.isOpen);
     if (this.#buffers.isUnreadTooLong)
       return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
-    if (!this.isOpen) return this.#awaitClosing();
+    if (!this.isOpen) return this.#buffers.applyBackpressure();
+    if (this.#late.tick(this.#socket)) {
+      this.#retries.forget(() => true);
+      return this.end('application', CLOSED_BY_APPLICATION);
+    }
 
     this.#addInput(this.#retries.tick(nowMs - this.#context.previousTickMs));
     const waits = this.#waits;
@@ -373,7 +398,7 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
       this.upstream.stream?.isAttached !== true && !this.hasUnanswered && waits.quietMs >= DRAIN_QUIET_MS;
     if (this.#isDraining() && isUnused) return this.end('shutdown', 'the gateway is stopping');
 
-    this.upstream.confirm();
+    this.#confirm();
     this.#router?.tick(elapsedMs);
     if (!this.isOpen) return;
     if (this.#backoff.mustLeave && !this.#awaitsFinalReply())
@@ -394,7 +419,7 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
   /** Closes the connection once the application has all complete replies. */
   end(reason: CloseReason, detail: string): void {
     if (!this.isOpen) return;
-    const refusals = this.hasUnanswered ? '' : (this.#ended?.refusals ?? '');
+    const refusals = this.hasUnanswered ? '' : (this.#departure?.refusals ?? '');
     this.#stopServing(reason, detail);
     if (refusals !== '' && (this.upstream.state.fields.replyMode ?? 'on') === 'on')
       this.#buffers.output.insert(refusals);
@@ -404,7 +429,6 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
   destroy(reason: CloseReason, detail: string): void {
     if (this.#phase === 'closed') return;
     if (this.isOpen) this.#stopServing(reason, detail);
-    this.#retries.keep();
     this.#release();
     this.#socket.destroy();
   }
@@ -414,6 +438,18 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     if (!this.#checkpoint.isResumable) return 'it was in a state that cannot be resumed';
     if (input.start > this.#checkpoint.replayFrom) return 'a request did not fit in the buffers';
     return output.isAheadOfCheckpoint ? 'a reply did not fit in the buffers' : undefined;
+  }
+
+  abandonStream(reason: MoveReason, detail: string): boolean {
+    const obstacle = this.obstacleToMoving();
+    if (obstacle !== undefined) {
+      this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
+      return false;
+    }
+    this.upstream.abandon();
+    this.#buffers.rewind(this.#checkpoint);
+    this.#observeMove(reason, detail);
+    return true;
   }
 
   /** A replica that is stopping still sends a reply which a move would lose. */
@@ -429,18 +465,13 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
 
   /** A client that has waited may have timed out. Its requests must then not run beside their retries. */
   #endInput(): void {
-    if (this.#ended !== undefined) return;
+    if (this.#departure !== undefined) return;
     const retries = this.#retries;
     const isWithheld = retries.withheldBytes > 0;
     this.#addInput(retries.endInput());
-    this.#ended = new EndedInput();
-    if (this.#checkpoint.isBlocked) return;
-    if (retries.mayRetry) this.#abandonWrites();
-    this.#ended.hasTimedOut = retries.waitedMs >= (isWithheld ? RETRY_WAIT_MS : LATE_POP_MS);
-    if (!this.#ended.hasTimedOut || (this.upstream.isServed && !isWithheld)) return;
-    this.#dropInput('unsent');
-    const mayLeave = this.isOpen && this.stream !== undefined && this.obstacleToMoving() === undefined;
-    if (mayLeave && !this.upstream.isServed) this.#abandonStream('failure', 'the application has given up');
+    if (retries.mayRetry && !this.#checkpoint.isBlocked) this.#abandonWrites();
+    this.#departure = new Departure(this, this.#buffers, retries, this.#context.shards);
+    this.#departure.begin(isWithheld);
   }
 
   #abandonWrites(): void {
@@ -448,81 +479,6 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     const { replayFrom } = this.#checkpoint;
     const start = replayFrom - input.skippedBytes;
     this.#retries.abandon(input.start > replayFrom ? undefined : { start, chunks: input.from(replayFrom) });
-  }
-
-  /** A replica has found that no unanswered request has run, and the client has stopped waiting for them. */
-  #refuseUnanswered(ended: EndedInput): void {
-    if (!this.#abandonStream('redirected', 'the application has given up')) return;
-    const { input } = this.#buffers;
-    input.disownFrom(this.#checkpoint.answered);
-    ended.cut(input, this.#checkpoint, 'unsent');
-    input.truncate(this.#checkpoint.answered);
-    this.end('application', CLOSED_BY_APPLICATION);
-  }
-
-  /** A client that closes a blocked connection has given up, and an element taken for it would be lost. */
-  #hasGivenUp(): boolean {
-    return this.hasInputEnded && this.#checkpoint.isBlocked;
-  }
-
-  /** Whether the elements of a pop are safer in their list than in a reply, now that the input has ended. */
-  #mayHaveGivenUp(): boolean {
-    if (this.upstream.shard.replicas.preferred === undefined) return false;
-    if (this.#buffers.output.isClosed) return true;
-    const isLate = this.#context.tickMs - this.#awaitingSinceMs >= LATE_POP_MS;
-    // Cutting the input would break off a long reply that the client may still be reading.
-    return (isLate || this.#hasGivenUp()) && this.obstacleToMoving() === undefined;
-  }
-
-  /** Drops the requests that must no longer run, and ends the connection if no replica will do so. */
-  #reviewEndedInput(): void {
-    const router = this.#router;
-    if (this.isHeld) {
-      const { shards } = this.#context;
-      const mayNeedAnyShard = this.lanes !== undefined || router?.holdsNextRequest === true;
-      const outageMs = mayNeedAnyShard ? shards.outageMs : this.upstream.shard.identity.unavailableMs;
-      this.#dropInput(Math.max(this.#waits.unservedMs, outageMs) >= ELECTION_MS_MAX ? 'unsent' : 'pops');
-    } else if (this.#mayHaveGivenUp()) this.#dropInput('returnedPops');
-    // A replica cannot see the end of the input behind a request that is held back.
-    const isStuck = router?.holdsRequest === true && this.#hasGivenUp();
-    if (isStuck || (!this.hasUnanswered && this.upstream.stream === undefined))
-      this.end('application', CLOSED_BY_APPLICATION);
-  }
-
-  /** Keeps requests from running for a client that may have left. It does nothing while the input is open. */
-  #dropInput(wanted: Forbidden): void {
-    const forbidden = wanted === 'pops' && this.#ended?.hasTimedOut === true ? 'unsent' : wanted;
-    if (this.#ended?.excludes(forbidden) !== false) return;
-    const { input } = this.#buffers;
-    const refused = forbidden === 'unsent' ? this.lanes?.refuseUnsent(NOT_EXECUTED) : undefined;
-    if (refused !== undefined) this.#retries.forget((end) => refused.has(end + input.skippedBytes));
-    if (!this.isOpen) return;
-    const progress =
-      this.lanes === undefined ? this.#checkpoint : { replayFrom: input.start, answered: input.start };
-    // Without its beginning, the input cannot be divided into requests.
-    if (input.start > progress.replayFrom) {
-      if (forbidden === 'unsent' && input.sentEnd < input.end) this.end('application', CLOSED_BY_APPLICATION);
-      return;
-    }
-    const end = this.#ended.cut(input, progress, forbidden);
-    if (end === undefined) return;
-    const detail = forbidden === 'returnedPops' ? 'the application has given up a pop' : 'it has no quorum';
-    if (this.upstream.stream !== undefined && !this.#abandonStream('failure', detail)) return;
-    input.truncate(end);
-    this.#router?.rescan();
-  }
-
-  /** Returns to the last checkpoint. If that is impossible, it ends the connection and returns false. */
-  #abandonStream(reason: MoveReason, detail: string): boolean {
-    const obstacle = this.obstacleToMoving();
-    if (obstacle !== undefined) {
-      this.end('not_resumable', `it lost its replica (${detail}) while ${obstacle}`);
-      return false;
-    }
-    this.upstream.abandon();
-    this.#buffers.rewind(this.#checkpoint);
-    this.#observeMove(reason, detail);
-    return true;
   }
 
   #observeMove(reason: MoveReason, detail: string): void {
@@ -546,12 +502,16 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     output.complete(bytes);
     this.#adopt(checkpoint);
     if (!output.isClosed) return;
-    if (this.#mayOutliveSocket()) this.#reviewEndedInput();
+    if (this.#mayOutliveSocket()) this.#departure?.review();
     else this.end('application', CLOSED_BY_APPLICATION);
   }
 
   #adopt(checkpoint: Checkpoint): void {
     if (checkpoint.answered > this.#checkpoint.answered) {
+      // A replica wants the prompt confirmation of a last reply if it has popped elements.
+      const isPop = checkpoint.wantsConfirmation && checkpoint.answered === this.#buffers.input.end;
+      if (isPop && !this.hasInputEnded && this.#retries.waitedMs >= LATE_POP_MS)
+        this.#late.notePop(this.#checkpoint.answered, this.unservedMs > 0);
       this.noteReply();
       this.#backoff.answered();
     }
@@ -561,14 +521,19 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     if (checkpoint.state !== undefined) this.#router?.spreadState();
     this.#buffers.input.forget(checkpoint.replayFrom);
     this.#retries.trim();
-    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.upstream.confirm();
+    if (checkpoint.wantsConfirmation || this.hasUnanswered) this.#confirm();
+  }
+
+  #confirm(): void {
+    if (this.#late.unconfirmedFrom === undefined) this.upstream.confirm();
   }
 
   #resume(): void {
     const { replayFrom, answered } = this.#checkpoint;
     const isSettled = this.#opener.attempts > 0 && this.#buffers.input.sentEnd <= answered;
     // A command for all shards must reach the others once it has run at one.
-    const isAbandoned = this.#ended?.hasTimedOut === true && !isSettled && this.#router?.fanOut === undefined;
+    const isAbandoned =
+      this.#departure?.hasTimedOut === true && !isSettled && this.#router?.fanOut === undefined;
     const start = { replayFrom, answered, blockedMs: this.blockedMs, isSettled, isAbandoned };
     if (!this.upstream.resume(this, start)) return;
     this.#backoff.streamOpened();
@@ -624,27 +589,25 @@ export class Connection implements RoutedConnection, BufferUser, GuardedConnecti
     const isBroken = reason === 'replica' ? isResumable : reason !== 'shutdown';
     const losesReplies = this.hasUnanswered || (reason === 'memory' && output.unreadBytes > 0);
     if (isBroken && losesReplies && !this.hasInputEnded && !isBlocked) this.#abandonWrites();
-    this.#retries.decide(Math.max(input.sentEnd, answered) - input.skippedBytes);
+    const readEnd = this.#late.unreadFrom ?? answered;
+    this.#retries.decide(
+      Math.max(input.sentEnd, answered) - input.skippedBytes,
+      readEnd - input.skippedBytes,
+    );
   }
 
   /** A shard returns the elements of the pops that lie beyond the last checkpoint. */
   #leaveNotes(): void {
     const { input, output } = this.#buffers;
-    const { answered } = this.#checkpoint;
+    const answered = this.#late.unreadFrom ?? this.#checkpoint.answered;
     const note = { connection: this.number, written: answered, isUncertain: output.isAheadOfCheckpoint };
     for (const shard of this.#context.shards.all)
       if (this.hasReached(shard))
         shard.notes.add(note, shard === this.upstream.shard && input.sentEnd > answered);
   }
 
-  #awaitClosing(): void {
-    if (this.#retries.isProbing) this.#retries.probe(this.#socket);
-    this.#settle();
-  }
-
   #settle(): void {
-    if (this.isOpen || this.#buffers.output.unreadBytes > 0 || this.#retries.isProbing)
-      return this.#buffers.applyBackpressure();
+    if (this.isOpen || this.#buffers.output.unreadBytes > 0) return this.#buffers.applyBackpressure();
     this.#release();
     if (!this.#buffers.output.isClosed) this.#socket.end();
   }

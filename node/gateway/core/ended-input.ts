@@ -24,8 +24,6 @@ export type Forbidden = 'returnedPops' | 'pops' | 'unsent';
 export type Progress = Pick<Checkpoint, 'replayFrom' | 'answered'>;
 
 export class EndedInput {
-  /** Set if the client has waited so long before the end that no request of it may be sent again. */
-  hasTimedOut = false;
   readonly #forbidden = new Set<Forbidden>();
   /**
    * The number of dropped requests. It is 0 if the first of them was sent, so that its outcome is unknown.

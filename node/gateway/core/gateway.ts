@@ -300,7 +300,7 @@ export class Gateway implements LinkListener {
     shard.hasSessions = ranges.length > 0;
     const answers = [...this.connections]
       .filter((connection) => connection.hasReached(shard) && connection.hasLostStream)
-      .map(({ number, checkpoint }): Answer => [number, checkpoint.answered]);
+      .map(({ number, confirmable }): Answer => [number, confirmable]);
     if (answers.length > 0) link.socket.frames.answers(answers);
   }
 }

@@ -70,7 +70,10 @@ export const RETRY_WAIT_MS = 250;
 /** A client that leaves within this many ticks after a late reply may not have read it. */
 export const LATE_REPLY_TICKS = 10;
 
-/** Its socket is probed in the last but one of this many ticks. Together they are shorter than a late reply. */
+/** A late reply with popped elements stays unconfirmed for this many ticks. A crash meanwhile repeats them. */
+export const LATE_POP_TICKS = 2;
+
+/** The socket of such a client is probed in the last but one of this many ticks. Together they are shorter than a late reply. */
 export const PROBE_TICKS = 3;
 
 /** A write that may be a retry waits at least this many ticks, of which the first can follow at once. */

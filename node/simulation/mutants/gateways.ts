@@ -35,9 +35,9 @@ const CORE: readonly Mutant[] = [
 const GIVING_UP: readonly Mutant[] = [
   {
     name: 'held requests run for a client that has left',
-    file: 'gateway/core/connection.ts',
-    replace: ">= ELECTION_MS_MAX ? 'unsent' : 'pops'",
-    by: ">= Infinity ? 'unsent' : 'pops'",
+    file: 'gateway/core/departure.ts',
+    replace: "isOutage || this.hasTimedOut ? 'unsent' : 'pops'",
+    by: "this.hasTimedOut ? 'unsent' : 'pops'",
     why: 'a write runs beside the retry of its client',
   },
   {
@@ -72,8 +72,8 @@ const RETRIES: readonly Mutant[] = [
   {
     name: 'retry refused although its write has not run',
     file: 'gateway/core/retries/retry-guard.ts',
-    replace: 'this.forget((end) => end > sentEnd);',
-    by: '',
+    replace: 'writtenEnd : sentEnd',
+    by: 'writtenEnd : Infinity',
     why: 'every timeout during an outage becomes an error',
   },
   {

@@ -162,3 +162,33 @@ test('after a pause of the gateway, a retry is recognized although it is read be
   bench.pass(100);
   assert.deepEqual([bench.inputOf(1), bench.inputOf(2)], [INCR, '<ECHO>']);
 });
+
+test('the retry of a pop is refused only if its elements do not return', () => {
+  const bench = new Bench();
+  bench.abandon('LPOP a\r\nLPOP b\r\n', '$1\r\nx\r\n', 'LPOP a\r\n'.length);
+  bench.pass(50);
+  assert.equal(bench.retry('LPOP a\r\nLPOP b\r\n'), '<ECHO>LPOP b\r\n');
+});
+
+test('the elements of a late reply return only if its client has provably not read them', () => {
+  const pop = 'BRPOP q 0\r\n';
+  for (const [events, written] of [
+    [['finish', 'closed'], 0],
+    [['finish'], pop.length],
+    [['closed'], pop.length],
+  ] as const) {
+    const bench = new Bench();
+    const [replica] = bench.replicas;
+    const application = bench.connect(pop);
+    replica.send(1, '', 0, { isBlocked: true });
+    bench.pass(5_000);
+    replica.send(1, '*2\r\n$1\r\nq\r\n$3\r\njob\r\n', pop.length, { wantsConfirmation: true });
+    for (const event of events) {
+      application.connection[event]();
+      bench.pass(100);
+    }
+    bench.pass(1_000);
+    assert.equal(replica.notes.at(-1)?.[0]?.written, written);
+    assert.equal(replica.stream(1).confirmed, 1);
+  }
+});

@@ -11,13 +11,13 @@ import {
   LATE_REPLY_TICKS,
   PIPELINE_BYTES_MAX,
   PIPELINE_TICKS_MAX,
-  PROBE_TICKS,
   RETRY_WAIT_MS,
   TICK_MS,
 } from '../limits.ts';
+import type { RequestHead } from '../sharding/request-scanner.ts';
 import type { AbandonedWrite, AbandonedWrites } from './abandoned-writes.ts';
 import { RetryScreen, type ScreenedConnection } from './retry-screen.ts';
-import { WriteFinder } from './write-finder.ts';
+import { type Write, WriteFinder } from './write-finder.ts';
 
 export interface GuardContext {
   readonly abandoned: AbandonedWrites;
@@ -56,10 +56,8 @@ export class RetryGuard {
   #hasPaused = false;
   /** Counts down after a reply that may have crossed the client's timeout. */
   #lateTicks = 0;
-  /** The undecided writes, each with the offset of its end. Undefined until the client has stopped waiting. */
-  #abandoned: Map<AbandonedWrite, number> | undefined;
-  /** Counts down while it is unknown whether the client has read its last replies. */
-  #probeTicks = 0;
+  /** The undecided writes. Undefined until the client has stopped waiting. */
+  #abandoned: Map<AbandonedWrite, { readonly end: number; readonly kind: Write['kind'] }> | undefined;
 
   constructor(connection: GuardedConnection, context: GuardContext, remoteAddress: string) {
     this.#connection = connection;
@@ -78,8 +76,8 @@ export class RetryGuard {
     return this.#screen?.isWaiting === true ? this.#screen.heldBytes : 0;
   }
 
-  get isProbing(): boolean {
-    return this.#probeTicks > 0;
+  get hasUndecided(): boolean {
+    return (this.#abandoned?.size ?? 0) > 0;
   }
 
   /** Whether a client that leaves now may have timed out. */
@@ -133,47 +131,33 @@ export class RetryGuard {
 
   /** Remembers the writes of the pipeline. `unanswered` supplies those for which it had no room. */
   abandon(unanswered: Requests | undefined): void {
-    const { caller, isIdle } = this.#connection;
+    const { caller } = this.#connection;
     if (this.#abandoned !== undefined || caller === undefined) return;
     this.#abandoned = new Map();
     const known = this.#remember({ start: this.#pipelineStart, chunks: this.#pipeline }, 0, caller);
     if (unanswered !== undefined && this.#pipelineStart + this.#pipeline.bytes < this.#end)
       this.#remember(unanswered, known, caller);
-    if (isIdle && this.#abandoned.size > 0) this.#probeTicks = PROBE_TICKS;
   }
 
-  /** Forgets the abandoned writes that have not run and never will, so that their retries may. */
-  forget(hasNotRun: (end: number) => boolean): void {
-    for (const [write, end] of this.#abandoned ?? []) {
-      if (!hasNotRun(end)) continue;
+  /** Forgets the abandoned writes whose retries may run. */
+  forget(mayRun: (end: number, kind: Write['kind']) => boolean): void {
+    for (const [write, { end, kind }] of this.#abandoned ?? []) {
+      if (!mayRun(end, kind)) continue;
       this.#context.abandoned.remove(write);
       this.#abandoned?.delete(write);
     }
   }
 
-  /** Called when the connection is over. No request that ends after `sentEnd` has run. */
-  decide(sentEnd: number): void {
+  /**
+   * Called when the connection is over. No request that ends after `sentEnd` has run, and the elements of the
+   * pops after `writtenEnd` return.
+   */
+  decide(sentEnd: number, writtenEnd: number): void {
     this.#screen = undefined;
     this.#pipeline.clear();
-    this.forget((end) => end > sentEnd);
-    if (!this.isProbing) this.keep();
-  }
-
-  /** Records that the client has not read the replies to the remaining writes. */
-  keep(): void {
+    // The write behind a refusal has run, whatever becomes of the refusal.
+    this.forget((end, kind) => kind !== 'refusal' && end > (kind === 'pop' ? writtenEnd : sentEnd));
     for (const write of this.#abandoned?.keys() ?? []) this.#context.abandoned.keep(write);
-    this.#abandoned?.clear();
-    this.#probeTicks = 0;
-  }
-
-  /**
-   * Call this in every tick while `isProbing`. A client that closes without reading resets the connection,
-   * which only a write to the socket reveals. If there is no reset, the client has its replies.
-   */
-  probe(socket: { probe(): void }): void {
-    this.#probeTicks -= 1;
-    if (this.#probeTicks === 1) socket.probe();
-    else if (this.#probeTicks === 0) this.forget(() => true);
   }
 
   #isIdle(): boolean {
@@ -206,8 +190,10 @@ export class RetryGuard {
 
   /** Leaves out the writes that begin before `from`. Returns the offset before which it has seen all. */
   #remember({ start, chunks }: Requests, from: number, caller: string): number {
+    const { abandoned } = this.#context;
     const finder = new WriteFinder(this.#host, start);
-    const found: { readonly digest: string; readonly head: { readonly end: number } }[] = [];
+    // The end of a long request is known only when all of it has been scanned.
+    const found: [Write, RequestHead][] = [];
     let seen = from;
     for (const bytes of chunks) {
       finder.add(bytes);
@@ -215,17 +201,13 @@ export class RetryGuard {
         const { head, write } = piece;
         if (head === undefined || head.start < from) continue;
         seen = head.start + 1;
-        // The write behind a refusal has run, whatever becomes of the refusal.
-        if (write !== undefined)
-          found.push({ digest: write.digest, head: write.kind === 'refusal' ? { end: 0 } : head });
+        if (write !== undefined) found.push([write, head]);
       }
-      if (found.length >= this.#context.abandoned.room) break;
+      if (found.length >= abandoned.room) break;
     }
-    for (const { digest, head } of found.slice(0, this.#context.abandoned.room))
-      this.#abandoned?.set(
-        this.#context.abandoned.add(this.#host, digest, finder.hasChangedCaller ? undefined : caller),
-        head.end,
-      );
+    const known = finder.hasChangedCaller ? undefined : caller;
+    for (const [{ digest, kind }, { end }] of found.slice(0, abandoned.room))
+      this.#abandoned?.set(abandoned.add(this.#host, digest, known), { end, kind });
     return seen;
   }
 }

@@ -23,7 +23,7 @@ export interface Write {
   /** It covers the host, and the first `HEAD_BYTES_MAX` bytes of the request or of each in a transaction. */
   readonly digest: string;
   /** A `transaction` is reported at its `EXEC`. A `refusal` stands for a write: see `refusedRetry`. */
-  readonly kind: 'command' | 'transaction' | 'refusal';
+  readonly kind: 'command' | 'pop' | 'transaction' | 'refusal';
 }
 
 export class WriteFinder {
@@ -91,9 +91,9 @@ export class WriteFinder {
       return { digest: words[2], kind: 'refusal' };
     if (transaction === undefined) {
       if (name === 'multi') this.#transaction = { digest: this.#host, writes: false };
-      // A second attempt to take an element repeats nothing, and a worker must not fail because of another.
-      if (!WRITES.has(name) || BLOCKING_COMMANDS.has(name) || RETURNED_POPS.has(name)) return undefined;
-      return { digest: digestOf(this.#host, bytes), kind: 'command' };
+      // All workers send the same blocking command, and one must not fail because another has left.
+      if (!WRITES.has(name) || BLOCKING_COMMANDS.has(name)) return undefined;
+      return { digest: digestOf(this.#host, bytes), kind: RETURNED_POPS.has(name) ? 'pop' : 'command' };
     }
     if (name === 'exec' && transaction.writes) return { digest: transaction.digest, kind: 'transaction' };
     transaction.digest = digestOf(transaction.digest, bytes);

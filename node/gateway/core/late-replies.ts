@@ -1,0 +1,53 @@
+/**
+ * Finds out whether a client has read a reply that may have crossed its timeout. A client that closes without
+ * reading resets the connection. If it has ended its input first, only a write to the socket reveals that.
+ */
+import type { ApplicationSocket } from './gateway-io.ts';
+import { LATE_POP_TICKS, PROBE_TICKS } from './limits.ts';
+
+export class LateReplies {
+  /** The position before the replies that the client has provably not read. */
+  unreadFrom: number | undefined;
+  /** A late reply with popped elements, which stays unconfirmed so that they can return. */
+  #pop: { readonly from: number; readonly followsOutage: boolean; ticks: number } | undefined;
+  #probeTicks = 0;
+
+  /** The position beyond which no reply may be confirmed yet. */
+  get unconfirmedFrom(): number | undefined {
+    return this.#pop?.from;
+  }
+
+  get isProbing(): boolean {
+    return this.#probeTicks > 0;
+  }
+
+  notePop(from: number, followsOutage: boolean): void {
+    this.#pop = { from, followsOutage, ticks: LATE_POP_TICKS };
+  }
+
+  /** A client that sends another request has not timed out. */
+  noteInput(): void {
+    this.#pop = undefined;
+  }
+
+  /** Some clients, such as Jedis, reset every connection instead of ending it, so that alone proves little. */
+  noteReset(): void {
+    if (this.isProbing || this.#pop?.followsOutage === true) this.unreadFrom = this.#pop?.from;
+  }
+
+  /** Called at the end of the input, when all requests are answered. */
+  beginProbe(): void {
+    this.#probeTicks = PROBE_TICKS;
+  }
+
+  /** Returns true when the probe has ended without a reset. */
+  tick(socket: ApplicationSocket): boolean {
+    if (!this.isProbing) {
+      if (this.#pop !== undefined && (this.#pop.ticks -= 1) === 0) this.#pop = undefined;
+      return false;
+    }
+    this.#probeTicks -= 1;
+    if (this.#probeTicks === 1) socket.probe();
+    return !this.isProbing;
+  }
+}
