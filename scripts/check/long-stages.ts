@@ -78,7 +78,11 @@ export const LONG_STAGES: readonly Stage[] = [
   {
     // An upgraded cluster runs at the version of the previous release until its owner finishes the upgrade.
     name: 'unfinished-upgrade',
-    commands: [`PAXOSKV_MAX_CLUSTER_VERSION=7 PAXOSKV_TEST_FAULTS=5 ${programs('programs', 'gateway')}`],
+    commands: [
+      `PAXOSKV_MAX_CLUSTER_VERSION=7 ${programs('programs')}`,
+      // Version 7 drops a popped job whose delivery is in doubt.
+      `PAXOSKV_MAX_CLUSTER_VERSION=7 ${programs('defaults')} --test-skip-pattern=kills.of.the.gateway`,
+    ],
     needs: LANGUAGES,
   },
   {
@@ -94,11 +98,7 @@ export const LONG_STAGES: readonly Stage[] = [
   { name: 'restarts', commands: [programs('restarts')], needs: ['python', 'sidekiq', 'valkey'] },
   {
     name: 'exactly-once',
-    commands: [
-      programs('gateway', 'quorum-loss'),
-      programs('arq', 'popped-jobs', 'team-rules'),
-      programs('restore-keys'),
-    ],
+    commands: [programs('defaults'), programs('arq', 'popped-jobs', 'team-rules'), programs('restore-keys')],
     needs: ['go', 'python', 'sidekiq'],
   },
   {

@@ -94,7 +94,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
     name: 'applications',
     commands: [
       'npm run test:redis -- --no-baseline expire keyspace list multi pubsub scripting stream-cgroups',
-      `PAXOSKV_TEST_FAULTS=5 ${programs('gateway')}`,
+      `PAXOSKV_TEST_THOROUGH=0 ${programs('defaults')}`,
       `PAXOSKV_TEST_KILLS=5 ${programs('search-crashes')}`,
     ],
     needs: ['go', 'python', 'python 3.14', 'sidekiq', 'tcl'],

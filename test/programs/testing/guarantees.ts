@@ -109,6 +109,23 @@ export const EXACT_COUNTER: Guarantee = {
   },
 };
 
+/** A request that has failed may have been counted, but only once, however often its client has retried it. */
+export const AT_MOST_ONCE_COUNTER: Guarantee = {
+  title: 'counts every acknowledged request once, and no request twice',
+  check: ({ answers }) => {
+    let [last, lastNumber] = [0, -1];
+    for (const { number, values: [count] = [] } of answers) {
+      if (count === undefined) continue;
+      assert(
+        count > last && count - last <= number - lastNumber,
+        `request ${lastNumber} counted to ${last}, and request ${number} to ${count}`,
+      );
+      [last, lastNumber] = [count, number];
+    }
+    return `counted to ${last}`;
+  },
+};
+
 /** Each reply is a user, followed by 1 if the request was admitted. */
 export const RATE_LIMIT: Guarantee = {
   title: 'admits each user up to the limit and no further',
