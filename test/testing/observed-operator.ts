@@ -165,7 +165,9 @@ export class ObservedOperator {
   async #found(t: TestContext): Promise<void> {
     const { apiVersion, kind } = PAXOS_CLUSTER;
     const metadata = { namespace: this.#namespace, name: 'demo' };
-    const spec = { replicas: 3, image: 'good:1', monitoring: { monitor: 'ServiceMonitor' } };
+    // Nothing here runs a DaemonSet, so the cluster would wait for its gateways.
+    const gateway = { enabled: false };
+    const spec = { replicas: 3, image: 'good:1', gateway, monitoring: { monitor: 'ServiceMonitor' } };
     this.#server.create(PAXOS_CLUSTER, { apiVersion, kind, metadata, spec } as never);
     await eventually('the cluster is as it ought to be', () =>
       this.#controller.clusters().some(({ conditions }) => conditions.Available && conditions.MembersReady)
