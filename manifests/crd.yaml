@@ -3224,7 +3224,7 @@ spec:
                               - volatile-random
                               - volatile-ttl
                           unconfirmedPops:
-                            description: What happens to an element of a blocking pop if its gateway or replica dies before confirming the reply. The default, drop, may lose the element, and return may deliver it twice.
+                            description: What happens to a popped element if its gateway or replica dies before confirming the reply. The default, return, may deliver the element twice, and drop may lose it.
                             type: string
                             enum:
                               - drop

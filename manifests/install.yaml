@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: c67d409b1d1f00e675f5d5de7849d0ec543d8a796de2cd798c47909c521f40d7
+# sha256 of the chart's files: cfcf4297153c848a4d437c6fe54f780dc989d5a59d0cba1a50c966037da9160e
 ---
 apiVersion: v1
 kind: Namespace
@@ -3298,7 +3298,7 @@ spec:
                               - volatile-random
                               - volatile-ttl
                           unconfirmedPops:
-                            description: What happens to an element of a blocking pop if its gateway or replica dies before confirming the reply. The default, drop, may lose the element, and return may deliver it twice.
+                            description: What happens to a popped element if its gateway or replica dies before confirming the reply. The default, return, may deliver the element twice, and drop may lose it.
                             type: string
                             enum:
                               - drop

@@ -4,15 +4,13 @@
  */
 import type { Checkpoint } from '../../lib/gateway-protocol/frames.ts';
 import { LATE_POP_MS } from '../../lib/redis/late-pop.ts';
-import type { BufferBudget } from './buffer-budget.ts';
 import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { CLOSED_BY_APPLICATION, type DepartedConnection, Departure } from './departure.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
 import { LateReplies } from './late-replies.ts';
 import { DRAIN_QUIET_MS, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
 import { exhaustionText, ReconnectBackoff } from './reconnect-backoff.ts';
-import type { AbandonedWrites } from './retries/abandoned-writes.ts';
-import { type GuardedConnection, RetryGuard } from './retries/retry-guard.ts';
+import { type GuardContext, type GuardedConnection, RetryGuard } from './retries/retry-guard.ts';
 import { ResumableStream } from './resumable-stream.ts';
 import type { LaneGroup } from './sharding/lanes/lane-group.ts';
 import { Router } from './sharding/router.ts';
@@ -23,12 +21,10 @@ import type { Stream } from './stream.ts';
 import { WaitTimes } from './wait-times.ts';
 
 /** What the connections of a gateway share. */
-export interface ConnectionContext {
+export interface ConnectionContext extends GuardContext {
   readonly options: GatewayOptions;
   readonly shards: Shards;
-  readonly budget: BufferBudget;
   readonly slowPipelines: SlowPipelines;
-  readonly abandoned: AbandonedWrites;
   /** The connections in the order of their numbers. Each removes itself when it is over. */
   readonly connections: Set<Connection>;
   /** The connections whose sockets have closed, but whose last requests have yet to run. */
@@ -289,6 +285,7 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
   }
 
   endedByReplica(detail: string): void {
+    if (this.stream?.hasRunNothing === true) this.#buffers.input.noteUnexecuted(this.#checkpoint.answered);
     if (this.hasInputEnded) this.end('application', detail);
     else this.end(this.#isDraining() ? 'shutdown' : 'replica', detail);
   }
@@ -467,11 +464,11 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
   #endInput(): void {
     if (this.#departure !== undefined) return;
     const retries = this.#retries;
-    const isWithheld = retries.withheldBytes > 0;
+    const { hasRetryTimedOut } = retries;
     this.#addInput(retries.endInput());
     if (retries.mayRetry && !this.#checkpoint.isBlocked) this.#abandonWrites();
     this.#departure = new Departure(this, this.#buffers, retries, this.#context.shards);
-    this.#departure.begin(isWithheld);
+    this.#departure.begin(hasRetryTimedOut);
   }
 
   #abandonWrites(): void {

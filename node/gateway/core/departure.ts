@@ -6,7 +6,7 @@ import { LATE_POP_MS } from '../../lib/redis/late-pop.ts';
 import type { ConnectionBuffers } from './connection-buffers.ts';
 import { EndedInput, type Forbidden, NOT_EXECUTED } from './ended-input.ts';
 import type { MoveReason } from './gateway-io.ts';
-import { ELECTION_MS_MAX, RETRY_WAIT_MS } from './limits.ts';
+import { ELECTION_MS_MAX } from './limits.ts';
 import type { RetryGuard } from './retries/retry-guard.ts';
 import type { RoutedConnection } from './sharding/routed-connection.ts';
 import type { Router } from './sharding/router.ts';
@@ -58,13 +58,12 @@ export class Departure {
     return this.#connection.checkpoint.isBlocked;
   }
 
-  /** `wasWithheld` means that the input ends with a write which has been waiting as a possible retry. */
-  begin(wasWithheld: boolean): void {
+  /** See `RetryGuard.hasRetryTimedOut`. */
+  begin(hasRetryTimedOut: boolean): void {
     const connection = this.#connection;
     const { upstream } = connection;
-    this.hasTimedOut =
-      !this.hasGivenUp && this.#retries.waitedMs >= (wasWithheld ? RETRY_WAIT_MS : LATE_POP_MS);
-    if (!this.hasTimedOut || (upstream.isServed && !wasWithheld)) return;
+    this.hasTimedOut = !this.hasGivenUp && (hasRetryTimedOut || this.#retries.waitedMs >= LATE_POP_MS);
+    if (!this.hasTimedOut || (upstream.isServed && !hasRetryTimedOut)) return;
     this.#drop('unsent');
     const mayLeave = upstream.stream !== undefined && connection.obstacleToMoving() === undefined;
     if (mayLeave && !upstream.isServed) connection.abandonStream('failure', GIVEN_UP);

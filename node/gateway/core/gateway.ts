@@ -14,7 +14,10 @@ import {
   BUFFER_BYTES_PER_ABANDONED_WRITE,
   EXHAUSTED_MS_MAX,
   MOVES_PER_TICK_MAX,
+  RETRY_WAIT_MS,
+  SUSPECT_TICKS,
   TICK_GAP_MS_MAX,
+  TICK_MS,
 } from './limits.ts';
 import { Link, type LinkListener } from './link.ts';
 import { Prober } from './prober.ts';
@@ -36,6 +39,10 @@ export class Gateway implements LinkListener {
   #lastConnection = 0;
   #hasTicked = false;
   #pingAtMs = 0;
+  /** How long memory has been exhausted, so that no application has been read. */
+  #exhaustedMs = 0;
+  /** Counts down while the input that has waited meanwhile is read. */
+  #resumedTicks = 0;
   #reportedAmbiguity = false;
   #isDraining = false;
 
@@ -56,6 +63,7 @@ export class Gateway implements LinkListener {
       budget,
       slowPipelines,
       abandoned: this.abandoned,
+      followsPause: () => this.#resumedTicks > 0 || options.followsPause?.() === true,
       stuckMs: 0,
       tickMs: 0,
       previousTickMs: 0,
@@ -285,6 +293,10 @@ export class Gateway implements LinkListener {
 
   #relieveMemory(elapsedMs: number): void {
     const context = this.#context;
+    this.#exhaustedMs = this.budget.isExhausted ? this.#exhaustedMs + elapsedMs : 0;
+    // The exhaustion may have begun a tick earlier, and may end a tick later.
+    const mayHaveTimedOut = this.#exhaustedMs + 2 * TICK_MS >= RETRY_WAIT_MS;
+    this.#resumedTicks = mayHaveTimedOut ? SUSPECT_TICKS + 1 : Math.max(0, this.#resumedTicks - 1);
     const isStuck = this.budget.isExhausted && this.shards.all.some((shard) => shard.isAvailable);
     context.stuckMs = isStuck ? context.stuckMs + elapsedMs : 0;
     if (context.stuckMs >= EXHAUSTED_MS_MAX)

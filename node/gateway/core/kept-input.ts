@@ -110,6 +110,11 @@ export class KeptInput {
     this.#sentEnd = offset;
   }
 
+  /** Records that no request after `offset` has run. Nothing may be sent afterwards. */
+  noteUnexecuted(offset: number): void {
+    this.#sentEnd = offset;
+  }
+
   /** Forgets the bytes before `offset`, which lanes have taken over. None of them may have been sent. */
   handOver(offset: number): void {
     assert(this.#sent.bytes === 0, 'InputIsKept: only unsent input is handed over');

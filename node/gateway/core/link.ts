@@ -71,6 +71,7 @@ export class Link implements ReplicaFrames, MeasuredLink {
     this.#lastStream += 1;
     const stream = new Stream(this.#lastStream, owner, topics, this.socket, this.#congested);
     stream.startedAt = opening.answered;
+    stream.isSettled = opening.isSettled === true;
     this.#streams.set(stream.number, stream);
     this.socket.frames.open(stream.number, opening);
     return stream;

@@ -21,6 +21,8 @@ export class Stream {
   owner: StreamOwner;
   /** The position up to which the connection was answered when the stream was opened or last entered. */
   startedAt = 0;
+  /** Whether no earlier stream has received an unanswered request. */
+  isSettled = false;
   /** The last hash slot that the reply to the current visit covers. */
   coveredSlot: number | undefined;
   readonly #socket: LinkSocket;
@@ -58,6 +60,11 @@ export class Stream {
 
   get isAttached(): boolean {
     return this.#isAttached;
+  }
+
+  /** A replica runs no request before it has accepted the stream. */
+  get hasRunNothing(): boolean {
+    return this.isSettled && !this.#isAttached;
   }
 
   get windowBytes(): number {

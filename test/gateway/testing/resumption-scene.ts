@@ -18,6 +18,8 @@ export class ResumptionScene {
   readonly gateway: RealGateway;
   readonly #t: TestContext;
   readonly #clients: RawClient[] = [];
+  /** Each case has a host of its own, so that its writes are no retries of those that another has abandoned. */
+  #cases = 1;
 
   static async start(t: TestContext): Promise<ResumptionScene> {
     const cluster = await RealCluster.start(t);
@@ -39,6 +41,7 @@ export class ResumptionScene {
   /** Runs a case on empty databases, with a new client that has a session at the leader. */
   async test(title: string, body: (client: RawClient, id: string) => Promise<void>): Promise<void> {
     await this.#t.test(title, async () => {
+      this.#cases += 1;
       try {
         await this.isLinked();
         const client = await this.connect();
@@ -58,7 +61,7 @@ export class ResumptionScene {
   }
 
   async connect(port = this.gateway.port): Promise<RawClient> {
-    const client = await RawClient.open(port);
+    const client = await RawClient.open(port, `127.0.0.${this.#cases}`);
     this.#clients.push(client);
     return client;
   }

@@ -192,3 +192,36 @@ test('the elements of a late reply return only if its client has provably not re
     assert.equal(replica.stream(1).confirmed, 1);
   }
 });
+
+test('of several attempts that a pause of the gateway has hidden, only the first runs', () => {
+  const bench = new Bench({ followsPause: () => true });
+  for (const { connection } of [bench.connect(INCR), bench.connect(INCR)]) connection.finish();
+  assert.deepEqual([bench.inputOf(1), bench.inputOf(2)], [INCR, '']);
+});
+
+test('a gateway that has read nothing for lack of memory treats that time like a pause', () => {
+  const bench = new Bench();
+  const { budget } = bench.gateway;
+  const hog = bench.connect('x'.repeat(budget.limitBytes));
+  bench.pass(TIMEOUT_MS);
+  assert.ok(budget.isExhausted);
+  hog.connection.destroy('memory', 'it holds the most');
+  const first = bench.connect(INCR);
+  bench.connect(INCR);
+  first.connection.finish();
+  bench.answer(2, INCR.length);
+  bench.pass(100);
+  assert.deepEqual([bench.inputOf(2), bench.inputOf(3)], [INCR, '<ECHO>']);
+});
+
+test('a write may be retried if the replica has ended its idle connection instead of resuming it', () => {
+  const bench = new Bench();
+  const [first, second] = bench.replicas;
+  const application = bench.connect('PING\r\n');
+  first.send(1, '+PONG\r\n', 6);
+  first.link.detach(1, 'it is stopping');
+  application.connection.receive(INCR);
+  assert.equal(second.stream(1).input, INCR);
+  second.link.end(1, 'the session of the connection has ended or expired');
+  assert.equal(bench.retry(INCR), INCR);
+});

@@ -22,7 +22,8 @@ import { type Write, WriteFinder } from './write-finder.ts';
 export interface GuardContext {
   readonly abandoned: AbandonedWrites;
   readonly budget: BufferBudget;
-  readonly options: { readonly followsPause?: () => boolean };
+  /** Whether input that is read now may have waited for the gateway, because of a pause or a lack of memory. */
+  followsPause(): boolean;
 }
 
 export interface GuardedConnection extends ScreenedConnection {
@@ -76,6 +77,11 @@ export class RetryGuard {
     return this.#screen?.isWaiting === true ? this.#screen.heldBytes : 0;
   }
 
+  /** Whether a client that leaves now has given up a write which is still withheld as a possible retry. */
+  get hasRetryTimedOut(): boolean {
+    return this.withheldBytes > 0 && (this.waitedMs >= RETRY_WAIT_MS || this.#screen?.holdsOldRetry === true);
+  }
+
   get hasUndecided(): boolean {
     return (this.#abandoned?.size ?? 0) > 0;
   }
@@ -83,7 +89,7 @@ export class RetryGuard {
   /** Whether a client that leaves now may have timed out. */
   get mayRetry(): boolean {
     const isWaiting = !this.#isIdle() && this.#isLate();
-    return isWaiting || this.#lateTicks > 0 || this.#context.options.followsPause?.() === true;
+    return isWaiting || this.#lateTicks > 0 || this.#context.followsPause();
   }
 
   /** Returns the input that may be sent. */
@@ -169,11 +175,11 @@ export class RetryGuard {
   }
 
   #beginPipeline(): void {
-    const { abandoned, options } = this.#context;
+    const { abandoned } = this.#context;
     this.#pipeline.clear();
     this.#pipelineStart = this.#end;
     this.#pipelineTicks = this.#lateTicks = this.waitedMs = 0;
-    this.#hasPaused = options.followsPause?.() === true;
+    this.#hasPaused = this.#context.followsPause();
     const isSuspect = this.#hasPaused || abandoned.hasHost(this.#host);
     this.#screen = isSuspect
       ? new RetryScreen(this.#connection, abandoned, this.#host, this.#hasPaused)

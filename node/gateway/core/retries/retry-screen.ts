@@ -47,6 +47,11 @@ export class RetryScreen {
     return this.#waiting !== undefined;
   }
 
+  /** Whether the waiting write equals an abandoned one, and may have waited long before it was read. */
+  get holdsOldRetry(): boolean {
+    return this.#suspectsAll && this.#abandoned.hasDigest(this.#waiting?.write?.digest ?? '');
+  }
+
   /** Whether all further input could bypass the screen. */
   get isClear(): boolean {
     return this.heldBytes === 0 && this.#refused?.isComplete !== false;

@@ -44,8 +44,8 @@ const DATABASE = record('The settings of one database.', {
   ),
   unconfirmedPops: optional(
     choice(
-      'What happens to an element of a blocking pop if its gateway or replica dies before confirming the ' +
-        'reply. The default, drop, may lose the element, and return may deliver it twice.',
+      'What happens to a popped element if its gateway or replica dies before confirming the reply. ' +
+        'The default, return, may deliver the element twice, and drop may lose it.',
       ['drop', 'return'],
     ),
   ),
