@@ -78,7 +78,7 @@ export class GatewayProcess implements AdminPages {
       bufferBytes: plan.bufferBytes,
       preference: options.preference,
       stopwatch: { nowMs: () => performance.now(), idleMs: () => performance.nodeTiming.idleTime },
-      followsPause: () => this.#pauses.followsPause,
+      unreadMs: () => this.#pauses.unreadMs,
       awaitsEndpoints: () => this.#clusters.some(({ dialer }) => dialer.awaitsEndpoints),
       observe: (event) => {
         this.#counters.observe(event);

@@ -16,10 +16,9 @@ export class PauseGuard {
     setImmediate(() => setImmediate(() => this.#release()));
   }
 
-  /** Whether input that is read now may have arrived during a pause. */
-  get followsPause(): boolean {
-    const nowMs = performance.now();
-    return this.#pause.isPaused(nowMs) || this.#pause.hasJustEnded(nowMs);
+  /** How long input that is read now can have waited for a pause. */
+  get unreadMs(): number {
+    return this.#pause.unreadMs(performance.now());
   }
 
   /** Passes the chunk to `receive`, now or later. The caller may reuse its memory. */

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connect as connectSecurely } from 'node:tls';
@@ -121,4 +122,26 @@ test('a client that reads a late reply and closes has not timed out', { skip: wi
   assert.equal(await askOnce(gateway.port, 'INCR', 'n'), ':3\r\n');
   await gateway.stop();
   assert.equal(await askOnce(cluster.address(0).redisPort, 'LLEN', 'jobs'), ':3\r\n');
+});
+
+test('a write that times out during CLIENT PAUSE runs once', async (t) => {
+  const cluster = await RealCluster.start(t, 1);
+  const gateway = await RealGateway.start(cluster, { t });
+  const { redisPort } = cluster.address(0);
+  const [short, long] = [await usedConnection(gateway.port), await usedConnection(gateway.port)];
+  const retries = [await RespConnection.open(gateway.port), await RespConnection.open(gateway.port)] as const;
+  t.after(() => retries.forEach((each) => each.close()));
+  // The gateway stops reading this pipeline, so it cannot see that its client has left.
+  const pipeline = Array.from({ length: 3_000 }, (_, index) => ['RPUSH', 'jobs', String(index).padEnd(200)]);
+  assert.equal(await askOnce(redisPort, 'CLIENT', 'PAUSE', '60000', 'WRITE'), '+OK\r\n');
+  assert.match(
+    await text(connect(gateway.port, '127.0.0.1').end('INCR n\r\n')),
+    /^-CLUSTERDOWN .* not executed/,
+  );
+  await Promise.all([timeOut(short, [INCR]), timeOut(long, pipeline)]);
+  const retried = Promise.all([retries[0].ask(...INCR), retries[1].pipeline(pipeline)]);
+  await pause(TIMEOUT_MS);
+  assert.equal(await askOnce(redisPort, 'CLIENT', 'UNPAUSE'), '+OK\r\n');
+  assert.equal((await retried)[0], ':100\r\n');
+  assert.equal(await askOnce(redisPort, 'LLEN', 'jobs'), ':3000\r\n');
 });

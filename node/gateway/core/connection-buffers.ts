@@ -62,6 +62,10 @@ export class ConnectionBuffers implements Holder {
     return this.#heldBytes;
   }
 
+  get isReading(): boolean {
+    return this.#isReading;
+  }
+
   get isUnreadTooLong(): boolean {
     if (this.#unreadMs >= SENDING_MS_MAX || this.#stoppedMs >= UNREAD_MS_MAX) return true;
     return this.#exhaustedMs >= EXHAUSTED_UNREAD_MS_MAX && this.#budget.isExhaustedBy(this);

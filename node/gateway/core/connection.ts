@@ -11,6 +11,7 @@ import { LateReplies } from './late-replies.ts';
 import { DRAIN_QUIET_MS, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
 import { exhaustionText, ReconnectBackoff } from './reconnect-backoff.ts';
 import { type GuardContext, type GuardedConnection, RetryGuard } from './retries/retry-guard.ts';
+import type { Requests } from './retries/write-finder.ts';
 import { ResumableStream } from './resumable-stream.ts';
 import type { LaneGroup } from './sharding/lanes/lane-group.ts';
 import { Router } from './sharding/router.ts';
@@ -149,6 +150,13 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
 
   get answeredOffset(): number {
     return this.#checkpoint.answered - this.#buffers.input.skippedBytes;
+  }
+
+  get keptRequests(): Requests | undefined {
+    const { input } = this.#buffers;
+    const { replayFrom } = this.#checkpoint;
+    if (input.start > replayFrom) return undefined;
+    return { start: replayFrom - input.skippedBytes, chunks: input.from(replayFrom) };
   }
 
   get caller(): string | undefined {
@@ -379,6 +387,7 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
     }
 
     this.#addInput(this.#retries.tick(nowMs - this.#context.previousTickMs));
+    if (!this.hasInputEnded) this.#retries.noteReading(this.#buffers.isReading || this.#checkpoint.isBlocked);
     const waits = this.#waits;
     this.#backoff.tick(elapsedMs, this.upstream.isStranded);
     waits.tick(elapsedMs, nowMs, this.#checkpoint.isBlocked);
@@ -466,16 +475,9 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
     const retries = this.#retries;
     const { hasRetryTimedOut } = retries;
     this.#addInput(retries.endInput());
-    if (retries.mayRetry && !this.#checkpoint.isBlocked) this.#abandonWrites();
+    if (retries.mayRetry && !this.#checkpoint.isBlocked) this.#retries.abandon();
     this.#departure = new Departure(this, this.#buffers, retries, this.#context.shards);
     this.#departure.begin(hasRetryTimedOut);
-  }
-
-  #abandonWrites(): void {
-    const { input } = this.#buffers;
-    const { replayFrom } = this.#checkpoint;
-    const start = replayFrom - input.skippedBytes;
-    this.#retries.abandon(input.start > replayFrom ? undefined : { start, chunks: input.from(replayFrom) });
   }
 
   #observeMove(reason: MoveReason, detail: string): void {
@@ -585,12 +587,10 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
     const { answered, isBlocked, isResumable } = this.#checkpoint;
     const isBroken = reason === 'replica' ? isResumable : reason !== 'shutdown';
     const losesReplies = this.hasUnanswered || (reason === 'memory' && output.unreadBytes > 0);
-    if (isBroken && losesReplies && !this.hasInputEnded && !isBlocked) this.#abandonWrites();
-    const readEnd = this.#late.unreadFrom ?? answered;
-    this.#retries.decide(
-      Math.max(input.sentEnd, answered) - input.skippedBytes,
-      readEnd - input.skippedBytes,
-    );
+    if (isBroken && losesReplies && !this.hasInputEnded && !isBlocked) this.#retries.abandon();
+    const sentEnd = Math.max(input.sentEnd, answered);
+    const poppedEnd = this.#context.shards.protectsAllPops ? (this.#late.unreadFrom ?? answered) : sentEnd;
+    this.#retries.decide(sentEnd - input.skippedBytes, poppedEnd - input.skippedBytes);
   }
 
   /** A shard returns the elements of the pops that lie beyond the last checkpoint. */

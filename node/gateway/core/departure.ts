@@ -34,7 +34,7 @@ export class Departure {
   readonly #buffers: ConnectionBuffers;
   readonly #retries: RetryGuard;
   readonly #shards: Shards;
-  readonly #ended = new EndedInput();
+  readonly #ended: EndedInput;
 
   constructor(
     connection: DepartedConnection,
@@ -46,6 +46,7 @@ export class Departure {
     this.#buffers = buffers;
     this.#retries = retries;
     this.#shards = shards;
+    this.#ended = new EndedInput(shards.protectsAllPops);
   }
 
   /** The replies that follow those to the remaining requests. */

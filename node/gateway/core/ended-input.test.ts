@@ -64,6 +64,7 @@ test('a pop that never blocks is withdrawn only if its client has waited for it'
     [2_000, [INCR]],
   ] as const) {
     const bench = new GatewayBench();
+    bench.report({ version: 8 });
     const application = bench.connect(`${INCR}LPOP q\r\n`);
     bench.pass(waitedMs);
     application.connection.finish();

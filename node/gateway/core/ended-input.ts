@@ -23,12 +23,19 @@ export type Forbidden = 'returnedPops' | 'pops' | 'unsent';
 
 export type Progress = Pick<Checkpoint, 'replayFrom' | 'answered'>;
 
+const BLOCKING_LIST_POPS: ReadonlySet<string> = new Set(['blpop', 'brpop', 'blmpop']);
+
 export class EndedInput {
+  readonly #returnedPops: ReadonlySet<string>;
   readonly #forbidden = new Set<Forbidden>();
   /**
    * The number of dropped requests. It is 0 if the first of them was sent, so that its outcome is unknown.
    */
   #refused = 0;
+
+  constructor(protectsAllPops: boolean) {
+    this.#returnedPops = protectsAllPops ? RETURNED_POPS : BLOCKING_LIST_POPS;
+  }
 
   /** The replies that follow those to the remaining requests. */
   get refusals(): string {
@@ -53,7 +60,7 @@ export class EndedInput {
       const wasSent = end <= input.sentEnd;
       const isForbidden =
         (forbidden !== 'returnedPops' && BLOCKING_POPS.has(name)) ||
-        (forbidden !== 'pops' && !isWrapped && RETURNED_POPS.has(name));
+        (forbidden !== 'pops' && !isWrapped && this.#returnedPops.has(name));
       const isPop = !isQueued && start >= answered && isForbidden;
       if (isPop || (!wasSent && forbidden === 'unsent')) {
         this.#refused =

@@ -97,8 +97,8 @@ export interface GatewayOptions {
   readonly clusterId?: string | undefined;
   /** Whether some endpoints have yet to answer. By default, none is awaited. */
   readonly awaitsEndpoints?: () => boolean;
-  /** Whether input that is read now may have waited for a pause of the gateway. By default, it never pauses. */
-  readonly followsPause?: () => boolean;
+  /** How long input that is read now can have waited for a pause of the gateway. By default, it never pauses. */
+  readonly unreadMs?: () => number;
   /** The default is `nearest`. */
   readonly preference?: Preference;
   /** Without it, the gateway measures nothing, and so follows the leader. */

@@ -13,8 +13,8 @@ import type { ApplicationSocket, GatewayOptions, LinkSocket } from './gateway-io
 import {
   BUFFER_BYTES_PER_ABANDONED_WRITE,
   EXHAUSTED_MS_MAX,
+  LONG_PAUSE_MS,
   MOVES_PER_TICK_MAX,
-  RETRY_WAIT_MS,
   SUSPECT_TICKS,
   TICK_GAP_MS_MAX,
   TICK_MS,
@@ -63,7 +63,7 @@ export class Gateway implements LinkListener {
       budget,
       slowPipelines,
       abandoned: this.abandoned,
-      followsPause: () => this.#resumedTicks > 0 || options.followsPause?.() === true,
+      followsPause: () => this.#resumedTicks > 0 || (options.unreadMs?.() ?? 0) >= LONG_PAUSE_MS,
       stuckMs: 0,
       tickMs: 0,
       previousTickMs: 0,
@@ -276,6 +276,7 @@ export class Gateway implements LinkListener {
     shard.replicas.review();
     this.shards.review();
     const { preferred } = shard.replicas;
+    shard.version = preferred?.lastStatus?.version ?? shard.version;
     if (preferred === before) return;
     const number = this.shards.count === 0 ? undefined : shard.number;
     observe({ kind: 'preferred', address: preferred?.socket.address, shard: number });
@@ -295,7 +296,7 @@ export class Gateway implements LinkListener {
     const context = this.#context;
     this.#exhaustedMs = this.budget.isExhausted ? this.#exhaustedMs + elapsedMs : 0;
     // The exhaustion may have begun a tick earlier, and may end a tick later.
-    const mayHaveTimedOut = this.#exhaustedMs + 2 * TICK_MS >= RETRY_WAIT_MS;
+    const mayHaveTimedOut = this.#exhaustedMs + 2 * TICK_MS >= LONG_PAUSE_MS;
     this.#resumedTicks = mayHaveTimedOut ? SUSPECT_TICKS + 1 : Math.max(0, this.#resumedTicks - 1);
     const isStuck = this.budget.isExhausted && this.shards.all.some((shard) => shard.isAvailable);
     context.stuckMs = isStuck ? context.stuckMs + elapsedMs : 0;

@@ -67,6 +67,9 @@ export const ELECTION_MS_MAX = 1_000;
 /** A client that leaves after waiting this long may have timed out. One that sends and leaves is quicker. */
 export const RETRY_WAIT_MS = 250;
 
+/** After a pause this long, the gateway cannot tell a client that has timed out from one that left at once. */
+export const LONG_PAUSE_MS = 500;
+
 /** A client that leaves within this many ticks after a late reply may not have read it. */
 export const LATE_REPLY_TICKS = 10;
 

@@ -1,6 +1,6 @@
 /** The groups of replicas that a gateway uses. A cluster that is not sharded counts as shard 0. */
 import { containsSlot } from '../../lib/sharding/ownership.ts';
-import { type LinkStatus, REVISION_VERSION } from '../../lib/gateway-protocol/frames.ts';
+import { type LinkStatus, ALL_POPS_VERSION, REVISION_VERSION } from '../../lib/gateway-protocol/frames.ts';
 import { CHOICE_PACE } from './choice/limits.ts';
 import { NearestReplica } from './choice/nearest-replica.ts';
 import { CloseNotes } from './close-notes.ts';
@@ -17,6 +17,8 @@ export class Shard {
   usedCluster: string | undefined;
   readonly notes = new CloseNotes();
   renewAtMs = 0;
+  /** The cluster version that its preferred replica has last reported. */
+  version = 0;
   /** Whether the shard may have sessions of this gateway. */
   hasSessions = false;
 
@@ -111,6 +113,11 @@ export class Shards {
       this.needed.every(
         ({ replicas }) => (replicas.preferred?.lastStatus?.version ?? Infinity) >= REVISION_VERSION,
       );
+  }
+
+  /** Whether the elements of all `RETURNED_POPS` return. While a shard has no replica, its last report counts. */
+  get protectsAllPops(): boolean {
+    return this.needed.every(({ version }) => version >= ALL_POPS_VERSION);
   }
 
   /** Returns the available shard that claims the hash slot. Of two, the later one has taken it in a split. */

@@ -317,3 +317,6 @@ export const STATUS_FLAG = {
 
 /** From this cluster version on, replicas have `PXKV.REVISION`, with which a divided read is confirmed. */
 export const REVISION_VERSION = 8;
+
+/** Before this cluster version, only the elements of blocking pops from lists return to their keys. */
+export const ALL_POPS_VERSION = 8;

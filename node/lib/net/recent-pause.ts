@@ -33,6 +33,11 @@ export class RecentPause {
     return nowMs < this.#endMs + AFTERMATH_MS;
   }
 
+  /** Returns how long input that is read now can have waited for a pause. */
+  unreadMs(nowMs: number): number {
+    return nowMs - (this.isPaused(nowMs) ? this.#notedMs : this.earliestArrivalMs(nowMs));
+  }
+
   /** Returns the earliest time at which input can have arrived that was read at `readMs`. */
   earliestArrivalMs(readMs: number): number {
     return this.hasJustEnded(readMs) ? Math.min(readMs, this.#startMs) : readMs;

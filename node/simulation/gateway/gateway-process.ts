@@ -60,7 +60,7 @@ export class SimulatedGateway {
       quorumTimeoutMs,
       bufferBytes,
       stopwatch: { nowMs, idleMs: nowMs },
-      followsPause: () => this.#pause.isPaused(nowMs()) || this.#pause.hasJustEnded(nowMs()),
+      unreadMs: () => this.#pause.unreadMs(nowMs()),
       choicePace: paceOf(zones),
       observe: (event) => this.#observe(event),
     });

@@ -11,7 +11,7 @@ import type { GatewayFleet } from './gateway-fleet.ts';
 import type { ConnectionRecord, SimulatedGateway } from './gateway-process.ts';
 import type { GatewayWorld } from './world.ts';
 
-const TIMEOUTS_MS = [400, 1_000, 3_000];
+const TIMEOUTS_MS = [800, 1_000, 3_000];
 const BACKOFF_MS = 20;
 const CLOSED = 'the application closed it';
 const REFUSED = /^-UNKNOWNOUTCOME this request was not run again/;

@@ -152,12 +152,12 @@ test('a write whose connection the gateway has closed is refused, however long t
 });
 
 test('after a pause of the gateway, a retry is recognized although it is read before the end of the first attempt', () => {
-  let followsPause = true;
-  const bench = new Bench({ followsPause: () => followsPause });
+  let unreadMs = TIMEOUT_MS;
+  const bench = new Bench({ unreadMs: () => unreadMs });
   const first = bench.connect(INCR);
   bench.connect(INCR);
   first.connection.finish();
-  followsPause = false;
+  unreadMs = 0;
   bench.answer(1, INCR.length);
   bench.pass(100);
   assert.deepEqual([bench.inputOf(1), bench.inputOf(2)], [INCR, '<ECHO>']);
@@ -165,6 +165,7 @@ test('after a pause of the gateway, a retry is recognized although it is read be
 
 test('the retry of a pop is refused only if its elements do not return', () => {
   const bench = new Bench();
+  bench.report({ version: 8 });
   bench.abandon('LPOP a\r\nLPOP b\r\n', '$1\r\nx\r\n', 'LPOP a\r\n'.length);
   bench.pass(50);
   assert.equal(bench.retry('LPOP a\r\nLPOP b\r\n'), '<ECHO>LPOP b\r\n');
@@ -194,7 +195,7 @@ test('the elements of a late reply return only if its client has provably not re
 });
 
 test('of several attempts that a pause of the gateway has hidden, only the first runs', () => {
-  const bench = new Bench({ followsPause: () => true });
+  const bench = new Bench({ unreadMs: () => TIMEOUT_MS });
   for (const { connection } of [bench.connect(INCR), bench.connect(INCR)]) connection.finish();
   assert.deepEqual([bench.inputOf(1), bench.inputOf(2)], [INCR, '']);
 });
@@ -224,4 +225,22 @@ test('a write may be retried if the replica has ended its idle connection instea
   assert.equal(second.stream(1).input, INCR);
   second.link.end(1, 'the session of the connection has ended or expired');
   assert.equal(bench.retry(INCR), INCR);
+});
+
+test('before cluster version 8, the retry of a pop that never blocks is refused, because nothing returns', () => {
+  const bench = new Bench();
+  bench.abandonAndRun('LPOP a\r\n');
+  assert.equal(bench.retry('LPOP a\r\n'), '<ECHO>');
+});
+
+test('a write waits for an identical one whose client is not being read, and runs if that client stays', () => {
+  const bench = new Bench();
+  const input = INCR + 'PING\r\n'.repeat(20_000);
+  const unread = bench.connect(input);
+  bench.pass(TIMEOUT_MS);
+  assert.ok(unread.isPaused);
+  assert.equal(bench.retry(INCR), '');
+  bench.replicas[0].link.credit(1, input.length);
+  bench.pass(200);
+  assert.equal(bench.inputOf(2), INCR);
 });

@@ -12,12 +12,12 @@ import {
   PIPELINE_BYTES_MAX,
   PIPELINE_TICKS_MAX,
   RETRY_WAIT_MS,
+  SUSPECT_TICKS,
   TICK_MS,
 } from '../limits.ts';
-import type { RequestHead } from '../sharding/request-scanner.ts';
 import type { AbandonedWrite, AbandonedWrites } from './abandoned-writes.ts';
 import { RetryScreen, type ScreenedConnection } from './retry-screen.ts';
-import { type Write, WriteFinder } from './write-finder.ts';
+import { findWrites, type Requests, type Write } from './write-finder.ts';
 
 export interface GuardContext {
   readonly abandoned: AbandonedWrites;
@@ -31,13 +31,11 @@ export interface GuardedConnection extends ScreenedConnection {
   readonly isIdle: boolean;
   /** The offset up to which the input is answered. */
   readonly answeredOffset: number;
+  /** The input that a resumption would send again, unless its beginning did not fit in memory. */
+  readonly keptRequests: Requests | undefined;
 }
 
-/** Input that begins with a request outside of a transaction. */
-export interface Requests {
-  readonly start: number;
-  readonly chunks: Iterable<string>;
-}
+type Remembered = Map<AbandonedWrite, { readonly end: number; readonly kind: Write['kind'] }>;
 
 export class RetryGuard {
   /** How long the client has waited for its next reply, without the pauses of the gateway. */
@@ -58,7 +56,10 @@ export class RetryGuard {
   /** Counts down after a reply that may have crossed the client's timeout. */
   #lateTicks = 0;
   /** The undecided writes. Undefined until the client has stopped waiting. */
-  #abandoned: Map<AbandonedWrite, { readonly end: number; readonly kind: Write['kind'] }> | undefined;
+  #abandoned: Remembered | undefined;
+
+  /** Set while the end of the input may be hidden behind input that has not been read. See `noteReading`. */
+  #unread: { readonly first: AbandonedWrite | undefined; readTicks: number } | undefined;
 
   constructor(connection: GuardedConnection, context: GuardContext, remoteAddress: string) {
     this.#connection = connection;
@@ -89,12 +90,13 @@ export class RetryGuard {
   /** Whether a client that leaves now may have timed out. */
   get mayRetry(): boolean {
     const isWaiting = !this.#isIdle() && this.#isLate();
-    return isWaiting || this.#lateTicks > 0 || this.#context.followsPause();
+    return isWaiting || this.#lateTicks > 0 || this.#unread !== undefined || this.#context.followsPause();
   }
 
   /** Returns the input that may be sent. */
   add(bytes: string): string {
     this.#silentMs = 0;
+    if (this.#unread !== undefined) this.#unread.readTicks = 0;
     if (this.#isIdle()) this.#beginPipeline();
     else if (this.#pipelineTicks > PIPELINE_TICKS_MAX) this.#pipeline.clear();
     return this.#record(this.#screen === undefined ? bytes : this.#screen.add(bytes));
@@ -122,7 +124,7 @@ export class RetryGuard {
   tick(gapMs: number): string {
     const { abandoned } = this.#context;
     if (this.#lateTicks > 0) this.#lateTicks -= 1;
-    this.#pipelineTicks += 1;
+    if (this.waitedMs < RETRY_WAIT_MS) this.#pipelineTicks += 1;
     if (this.#connection.hasUnanswered || this.withheldBytes > 0) {
       this.waitedMs += TICK_MS;
       this.#silentMs += TICK_MS;
@@ -135,14 +137,24 @@ export class RetryGuard {
     return '';
   }
 
-  /** Remembers the writes of the pipeline. `unanswered` supplies those for which it had no room. */
-  abandon(unanswered: Requests | undefined): void {
-    const { caller } = this.#connection;
-    if (this.#abandoned !== undefined || caller === undefined) return;
-    this.#abandoned = new Map();
-    const known = this.#remember({ start: this.#pipelineStart, chunks: this.#pipeline }, 0, caller);
-    if (unanswered !== undefined && this.#pipelineStart + this.#pipeline.bytes < this.#end)
-      this.#remember(unanswered, known, caller);
+  /**
+   * Call this in every tick. A client that waits while it is not read may have given up unnoticed. Its first
+   * write therefore counts as undecided until the input has been read, which holds up a retry of the pipeline.
+   */
+  noteReading(isReading: boolean): void {
+    const unread = this.#unread;
+    const isPipeline = this.#pipelineTicks <= PIPELINE_TICKS_MAX;
+    if (unread !== undefined) {
+      unread.readTicks = isReading ? unread.readTicks + 1 : 0;
+      if (unread.readTicks > SUSPECT_TICKS || !isPipeline) this.#endUnread();
+    } else if (!isReading && isPipeline && this.waitedMs >= RETRY_WAIT_MS && this.withheldBytes === 0)
+      this.#unread = { first: this.#remember(1).keys().next().value, readTicks: 0 };
+  }
+
+  /** Remembers the writes of the pipeline. */
+  abandon(): void {
+    this.#endUnread();
+    this.#abandoned ??= this.#remember(Number.POSITIVE_INFINITY);
   }
 
   /** Forgets the abandoned writes whose retries may run. */
@@ -161,6 +173,7 @@ export class RetryGuard {
   decide(sentEnd: number, writtenEnd: number): void {
     this.#screen = undefined;
     this.#pipeline.clear();
+    this.#endUnread();
     // The write behind a refusal has run, whatever becomes of the refusal.
     this.forget((end, kind) => kind !== 'refusal' && end > (kind === 'pop' ? writtenEnd : sentEnd));
     for (const write of this.#abandoned?.keys() ?? []) this.#context.abandoned.keep(write);
@@ -194,26 +207,35 @@ export class RetryGuard {
     return bytes;
   }
 
-  /** Leaves out the writes that begin before `from`. Returns the offset before which it has seen all. */
-  #remember({ start, chunks }: Requests, from: number, caller: string): number {
+  #endUnread(): void {
+    if (this.#unread?.first !== undefined) this.#context.abandoned.remove(this.#unread.first);
+    this.#unread = undefined;
+  }
+
+  /** Enters the first writes of the pipeline in the table. The kept input supplies those that it lacks. */
+  #remember(countMax: number): Remembered {
     const { abandoned } = this.#context;
-    const finder = new WriteFinder(this.#host, start);
-    // The end of a long request is known only when all of it has been scanned.
-    const found: [Write, RequestHead][] = [];
-    let seen = from;
-    for (const bytes of chunks) {
-      finder.add(bytes);
-      for (let piece = finder.next(); piece !== undefined; piece = finder.next()) {
-        const { head, write } = piece;
-        if (head === undefined || head.start < from) continue;
-        seen = head.start + 1;
-        if (write !== undefined) found.push([write, head]);
-      }
-      if (found.length >= abandoned.room) break;
+    const { caller, keptRequests } = this.#connection;
+    const remembered: Remembered = new Map();
+    if (caller === undefined) return remembered;
+    const sources: Requests[] = [{ start: this.#pipelineStart, chunks: this.#pipeline }];
+    if (keptRequests !== undefined && this.#pipelineStart + this.#pipeline.bytes < this.#end)
+      sources.push(keptRequests);
+    let from = 0;
+    for (const requests of sources) {
+      const found = findWrites(
+        this.#host,
+        requests,
+        from,
+        Math.min(countMax - remembered.size, abandoned.room),
+      );
+      for (const { digest, kind, end } of found.writes)
+        remembered.set(abandoned.add(this.#host, digest, found.hasChangedCaller ? undefined : caller), {
+          end,
+          kind,
+        });
+      from = found.seenEnd;
     }
-    const known = finder.hasChangedCaller ? undefined : caller;
-    for (const [{ digest, kind }, { end }] of found.slice(0, abandoned.room))
-      this.#abandoned?.set(abandoned.add(this.#host, digest, known), { end, kind });
-    return seen;
+    return remembered;
   }
 }

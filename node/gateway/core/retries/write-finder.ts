@@ -102,6 +102,44 @@ export class WriteFinder {
   }
 }
 
+/** Input that begins with a request outside of a transaction. */
+export interface Requests {
+  readonly start: number;
+  readonly chunks: Iterable<string>;
+}
+
+export interface FoundWrites {
+  readonly writes: readonly (Write & { readonly end: number })[];
+  /** All requests that begin before this offset have been examined. */
+  readonly seenEnd: number;
+  readonly hasChangedCaller: boolean;
+}
+
+/** Finds the first writes that begin at or after the offset `from`. */
+export function findWrites(
+  host: string,
+  { start, chunks }: Requests,
+  from: number,
+  countMax: number,
+): FoundWrites {
+  const finder = new WriteFinder(host, start);
+  // The end of a long request is known only when all of it has been scanned.
+  const found: [Write, RequestHead][] = [];
+  let seenEnd = from;
+  for (const bytes of chunks) {
+    if (found.length >= countMax) break;
+    finder.add(bytes);
+    for (let piece = finder.next(); piece !== undefined; piece = finder.next()) {
+      const { head, write } = piece;
+      if (head === undefined || head.start < from) continue;
+      seenEnd = head.start + 1;
+      if (write !== undefined) found.push([write, head]);
+    }
+  }
+  const writes = found.slice(0, countMax).map(([{ digest, kind }, { end }]) => ({ digest, kind, end }));
+  return { writes, seenEnd, hasChangedCaller: finder.hasChangedCaller };
+}
+
 function digestOf(prefix: string, bytes: string): string {
   return hash('sha1', `${prefix} ${bytes}`, 'base64');
 }

@@ -51,6 +51,8 @@ export class GatewaySlotCheck implements SlotCheck {
   /** The first request that belongs to another shard follows the position `after`. */
   #redirection: { readonly after: number; readonly slot: number } | undefined;
   #watchedSlot: number | undefined;
+  /** Set if the client has given up, so that a request which has not run must not run here. */
+  #isAbandoned: boolean;
 
   constructor(
     stream: GatewayStream,
@@ -59,6 +61,7 @@ export class GatewaySlotCheck implements SlotCheck {
     counts: RefusalCounts,
   ) {
     this.#stream = stream;
+    this.#isAbandoned = stream.opening.isAbandoned === true;
     this.#parts = parts;
     this.#progress = progress;
     this.#readiness = new ShardReadinessCounter(parts, counts);
@@ -72,7 +75,10 @@ export class GatewaySlotCheck implements SlotCheck {
 
   /** A request that this shard has executed is never redirected, because only this shard has its reply. */
   check(entry: CommandEntry, args: readonly string[]): CheckedArguments {
-    if (this.#stream.opening.isAbandoned === true && !this.#progress.isExecutedHere) return this.#disown();
+    if (this.#isAbandoned && this.disown()) {
+      this.#parts.wait.begin('shard');
+      return 'later';
+    }
     const ownership = this.#parts.server.sharding?.isSharded === true ? this.ownership : null;
     const checked =
       ownership === null || this.#progress.isExecutedHere
@@ -82,11 +88,11 @@ export class GatewaySlotCheck implements SlotCheck {
     return checked;
   }
 
-  /** The client has given up, so a request that has not run must never run. */
-  #disown(): 'later' {
+  disown(): boolean {
+    if (this.#progress.isExecutedHere) return false;
+    this.#isAbandoned = true;
     this.#redirect(this.#progress.previousPosition, 0);
-    this.#parts.wait.begin('shard');
-    return 'later';
+    return true;
   }
 
   #checkNew(name: string, args: readonly string[], ownership: Ownership): CheckedArguments {

@@ -187,6 +187,8 @@ export class Dispatcher {
     const isHeld = this.#parts.server.isStarting || this.#parts.wait.reason === 'slot';
     this.hasLeftWhileHeld ||= isHeld;
     if (this.#leavePause === undefined && !(isHeld && this.isBlockingPop)) return;
+    // A gateway must learn that the write has not run, so that its retry may.
+    if (!isHeld && !this.#parts.connection.isClosed && this.#slots.disown?.() === true) return;
     this.#parts.connection.kill();
     this.#endPause();
   }

@@ -36,6 +36,11 @@ export interface SlotCheck {
    * ends without a reply.
    */
   review(request: PendingRequest, outcome: Outcome, sink: ReplySink): ReviewedOutcome;
+  /**
+   * Tells a gateway that the current request will not run here, and ends the connection after the earlier
+   * replies. Returns false if an earlier attempt has run it.
+   */
+  disown?(): boolean;
   /** Called when a change of users or settings has been applied with these arguments. Returns the reply. */
   completeChange(args: readonly string[], reply: ClientReply): CommandResult;
 }
