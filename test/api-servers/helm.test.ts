@@ -33,4 +33,22 @@ test('Helm installs both charts, and their releases leave room in their Secrets'
   );
   assert.equal(releases.length, 2);
   t.diagnostic(assertHeadroom(releases.flatMap(sizesOf)));
+
+  await t.test('an upgrade keeps the memory that was set by hand', async (each) => {
+    const memory = () => get(`${DEFINITION}/plain`, '--output=jsonpath={.spec.resources.*.memory}');
+    each.after(() => void mustHelm(namespace, ['uninstall', '--ignore-not-found', 'plain']));
+    mustHelm(namespace, ['install', 'plain', 'charts/paxoskv-cluster'], { paused: true });
+    assert.equal(await memory(), '1Gi');
+    const patch = { spec: { resources: { requests: { memory: '4Gi' }, limits: { memory: '4Gi' } } } };
+    await mustKubectl([
+      'patch',
+      '--namespace',
+      namespace,
+      `${DEFINITION}/plain`,
+      '--type=merge',
+      `--patch=${JSON.stringify(patch)}`,
+    ]);
+    mustHelm(namespace, ['upgrade', 'plain', 'charts/paxoskv-cluster'], { paused: true });
+    assert.equal(await memory(), '4Gi 4Gi');
+  });
 });

@@ -56,12 +56,15 @@ export class StoreReplica implements ReplicaApi {
     nowMs: () => this.nowMs,
     wake: () => setImmediate(() => this.sessions.work()),
   });
-  /** No leader ends a pause here when its time is over. */
+  /** No leader ends a pause here when its time is over, unless that is at once. */
   readonly pause: ClientPause = new ClientPause({
     definitions: () => this.definitions,
     isPrimary: () => true,
     logTimeMs: () => this.nowMs,
-    write: (code, args, sink, token) => this.#answer(code, args, sink, token),
+    write: (code, args, sink, token) => {
+      this.#answer(code, args, sink, token);
+      if (args[0] === 'enforce') this.#answer(code, ['expire'], { settle: () => undefined }, 0);
+    },
     queries: { peers: [], ask: () => undefined, handle: () => undefined },
   });
   /** If set, commands get this outcome and are not executed. */
