@@ -34,8 +34,8 @@ test('Helm installs both charts, and their releases leave room in their Secrets'
   assert.equal(releases.length, 2);
   t.diagnostic(assertHeadroom(releases.flatMap(sizesOf)));
 
+  const memory = () => get(`${DEFINITION}/plain`, '--output=jsonpath={.spec.resources.*.memory}');
   await t.test('an upgrade keeps the memory that was set by hand', async (each) => {
-    const memory = () => get(`${DEFINITION}/plain`, '--output=jsonpath={.spec.resources.*.memory}');
     each.after(() => void mustHelm(namespace, ['uninstall', '--ignore-not-found', 'plain']));
     mustHelm(namespace, ['install', 'plain', 'charts/paxoskv-cluster'], { paused: true });
     assert.equal(await memory(), '1Gi');
