@@ -54,7 +54,7 @@ interface Name {
 const DELIVERY_BYTES = 384;
 const ELEMENT_BYTES = 32;
 /** See `Deliveries.load`. */
-const LOAD_BYTES_MAX = 4 * 1024 * 1024;
+export const LOAD_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The name of a process has no space. */
 export function connectionHolder(gateway: string, connection: number): string {

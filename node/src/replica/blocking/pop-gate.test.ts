@@ -19,6 +19,20 @@ test('large pops enter the log only as far as there is memory for their deliveri
   assert.deepEqual([replica.answers.length, replica.store.tallies.poppedElements.written], [21, 21]);
 });
 
+test('an unconfirmed job above the memory budget holds up only the pops of other huge jobs', () => {
+  const replica = new Waiting();
+  const huge = 'j'.repeat(replica.store.units.memoryBudgetBytes + 1);
+  const popped = { database: 0, key: 'huge', source: 'LEFT', elements: [huge], expiresAtMs: 0 } as const;
+  replica.store.state.deliveries.add('dead 1', 1, popped);
+  replica.words('RPUSH', 'large', 'j'.repeat(100_000));
+  replica.words('RPUSH', 'huge', 'j'.repeat(5_000_000));
+  replica.wait('BLPOP large 0');
+  replica.wait('BLPOP huge 0');
+  replica.apply();
+  assert.equal(replica.answers.length, 1);
+  assert.equal(replica.call('LLEN huge'), 1);
+});
+
 test('a pop that is held back never enters the log once its client has left', () => {
   const replica = new Waiting();
   replica.store.state.deliveries.refusedGives = 1;

@@ -4,6 +4,7 @@
  * - Every replica keeps a popped element in memory until its delivery ends, so large pops wait for room.
  * - All pops wait while a split or a switchover waits for the deliveries to end.
  */
+import { LOAD_BYTES_MAX } from '../../kv/state/deliveries.ts';
 import type { Applier } from '../apply/applier.ts';
 import type { WriteSink } from '../bundles/pending-writes.ts';
 import { NOT_ACCEPTED } from '../quorum-failures.ts';
@@ -104,9 +105,11 @@ export class PopGate implements OutcomeObserver {
   #hasRoom(bytes: number): boolean {
     const { state, units } = this.#options.applier.store;
     const budgetBytes = units.memoryBudgetBytes;
+    // A huge job whose gateway has died stays for a minute, and holds up only other huge ones.
+    const heldBytes = bytes > LOAD_BYTES_MAX ? state.deliveries.bytes : state.deliveries.load;
     return this.#loggedBytes === 0
-      ? state.deliveries.bytes <= budgetBytes
-      : state.deliveries.bytes + this.#loggedBytes + bytes <= BUDGET_SHARE * budgetBytes;
+      ? heldBytes <= budgetBytes
+      : heldBytes + this.#loggedBytes + bytes <= BUDGET_SHARE * budgetBytes;
   }
 
   #pass(bytes: number, code: number, args: readonly string[], sink: WriteSink, token: number): void {
