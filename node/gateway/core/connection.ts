@@ -42,6 +42,7 @@ const START: Checkpoint = {
   replayFrom: 0,
   state: undefined,
   wantsConfirmation: false,
+  awaitsReceipt: false,
   isBlocked: false,
   isPinned: false,
   isResumable: true,
@@ -381,7 +382,7 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
     if (this.#buffers.isUnreadTooLong)
       return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
     if (!this.isOpen) return this.#buffers.applyBackpressure();
-    if (this.#late.tick(this.#socket)) {
+    if (this.#late.tick(this.#socket, this.upstream.isCutOff)) {
       this.#retries.forget(() => true);
       return this.end('application', CLOSED_BY_APPLICATION);
     }
@@ -509,8 +510,9 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
     if (checkpoint.answered > this.#checkpoint.answered) {
       // A replica wants the prompt confirmation of a last reply if it has popped elements.
       const isPop = checkpoint.wantsConfirmation && checkpoint.answered === this.#buffers.input.end;
-      if (isPop && !this.hasInputEnded && this.#retries.waitedMs >= LATE_POP_MS)
-        this.#late.notePop(this.#checkpoint.answered, this.unservedMs > 0);
+      const { awaitsReceipt } = checkpoint;
+      if (isPop && !this.hasInputEnded && (awaitsReceipt || this.#retries.waitedMs >= LATE_POP_MS))
+        this.#late.notePop(this.#checkpoint.answered, this.unservedMs > 0, awaitsReceipt);
       this.noteReply();
       this.#backoff.answered();
     }

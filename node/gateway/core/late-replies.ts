@@ -3,12 +3,12 @@
  * reading resets the connection. If it has ended its input first, only a write to the socket reveals that.
  */
 import type { ApplicationSocket } from './gateway-io.ts';
-import { LATE_POP_TICKS, PROBE_TICKS } from './limits.ts';
+import { LATE_POP_TICKS, PROBE_TICKS, RECEIPT_TICKS } from './limits.ts';
 
 export class LateReplies {
   /** The position before the replies that the client has provably not read. */
   unreadFrom: number | undefined;
-  /** A late reply with popped elements, which stays unconfirmed so that they can return. */
+  /** A reply with popped elements that is late or awaits a receipt. It stays unconfirmed, so they can return. */
   #pop: { readonly from: number; readonly followsOutage: boolean; ticks: number } | undefined;
   #probeTicks = 0;
 
@@ -21,11 +21,11 @@ export class LateReplies {
     return this.#probeTicks > 0;
   }
 
-  notePop(from: number, followsOutage: boolean): void {
-    this.#pop = { from, followsOutage, ticks: LATE_POP_TICKS };
+  notePop(from: number, followsOutage: boolean, awaitsReceipt: boolean): void {
+    this.#pop = { from, followsOutage, ticks: awaitsReceipt ? RECEIPT_TICKS : LATE_POP_TICKS };
   }
 
-  /** A client that sends another request has not timed out. */
+  /** A client that sends another request has neither timed out nor dropped its job. */
   noteInput(): void {
     this.#pop = undefined;
   }
@@ -40,10 +40,10 @@ export class LateReplies {
     this.#probeTicks = PROBE_TICKS;
   }
 
-  /** Returns true when the probe has ended without a reset. */
-  tick(socket: ApplicationSocket): boolean {
+  /** Returns true when the probe has ended without a reset. No job can be recorded while `isCutOff`. */
+  tick(socket: ApplicationSocket, isCutOff: boolean): boolean {
     if (!this.isProbing) {
-      if (this.#pop !== undefined && (this.#pop.ticks -= 1) === 0) this.#pop = undefined;
+      if (this.#pop !== undefined && !isCutOff && (this.#pop.ticks -= 1) === 0) this.#pop = undefined;
       return false;
     }
     this.#probeTicks -= 1;

@@ -76,6 +76,9 @@ export const LATE_REPLY_TICKS = 10;
 /** A late reply with popped elements stays unconfirmed for this many ticks. A crash meanwhile repeats them. */
 export const LATE_POP_TICKS = 2;
 
+/** A client without room for another job sends no receipt. A split waits twice this long for deliveries. */
+export const RECEIPT_TICKS = 10;
+
 /** The socket of such a client is probed in the last but one of this many ticks. Together they are shorter than a late reply. */
 export const PROBE_TICKS = 3;
 

@@ -289,6 +289,7 @@ function readCheckpoint(body: FrameBody): Checkpoint | undefined {
     replayFrom,
     state: (flags & OUTPUT_FLAG.hasState) === 0 ? undefined : body.text('state', STATE_BYTES_MAX),
     wantsConfirmation: (flags & OUTPUT_FLAG.wantsConfirmation) !== 0,
+    awaitsReceipt: (flags & OUTPUT_FLAG.awaitsReceipt) !== 0,
     isBlocked: (flags & OUTPUT_FLAG.isBlocked) !== 0,
     isPinned: (flags & OUTPUT_FLAG.isPinned) !== 0,
     isResumable: (flags & OUTPUT_FLAG.isResumable) !== 0,

@@ -288,6 +288,7 @@ function checkpointFields(checkpoint: Checkpoint): string {
     OUTPUT_FLAG.hasCheckpoint |
     (state === undefined ? 0 : OUTPUT_FLAG.hasState) |
     (checkpoint.wantsConfirmation ? OUTPUT_FLAG.wantsConfirmation : 0) |
+    (checkpoint.awaitsReceipt ? OUTPUT_FLAG.awaitsReceipt : 0) |
     (checkpoint.isBlocked ? OUTPUT_FLAG.isBlocked : 0) |
     (checkpoint.isPinned ? OUTPUT_FLAG.isPinned : 0) |
     (checkpoint.isResumable ? OUTPUT_FLAG.isResumable : 0);

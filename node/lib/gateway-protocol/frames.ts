@@ -46,6 +46,8 @@ export interface Checkpoint {
   readonly state: string | undefined;
   /** The replica waits for the confirmation of this checkpoint. */
   readonly wantsConfirmation: boolean;
+  /** The last reply is a job that its client must record before it asks again, or else drops. */
+  readonly awaitsReceipt: boolean;
   /** The first unanswered request is blocked. */
   readonly isBlocked: boolean;
   /** A move would be noticeable or costly, so the connection moves only after a failure. */
@@ -300,6 +302,7 @@ export const OUTPUT_FLAG = {
   isBlocked: 8,
   isPinned: 16,
   isResumable: 32,
+  awaitsReceipt: 64,
 } as const;
 
 export const CONDITION_FLAG = { isFit: 1, isQuorumWithLeader: 2, usesLease: 4, keepsAtomicity: 8 } as const;

@@ -226,6 +226,20 @@ test('a pop takes no job while its gateway is silent, and keeps its turn', () =>
   assert.deepEqual([silent.read(), later.read()], ['*2 $1 q $6 second', '']);
 });
 
+test('only the reply with a job of Celery awaits a receipt, also when it is repeated', () => {
+  const lone = new LoneReplica();
+  const [worker, producer] = [lone.connectWithSession(), lone.connect()];
+  producer.send('LPUSH q other', `LPUSH q '{"properties":{"delivery_tag":"1"}}'`);
+  worker.send('BRPOP q 0');
+  assert.equal(worker.checkpoint?.awaitsReceipt, false);
+  worker.losesOutput = true;
+  worker.send('BRPOP q 0');
+  assert.match(worker.move().read(), /delivery_tag/);
+  assert.equal(worker.checkpoint?.awaitsReceipt, true);
+  worker.send('LLEN q');
+  assert.equal(worker.checkpoint?.awaitsReceipt, false);
+});
+
 test('a split holds pops back for a delivery, and returns its job if the gateway stays silent', () => {
   const lone = new LoneReplica();
   lone.log({ step: 'enable', endpoints: ['first:1'] });

@@ -194,6 +194,28 @@ test('the elements of a late reply return only if its client has provably not re
   }
 });
 
+test('a job that awaits a receipt is confirmed by the next request, or after half a second with a quorum', () => {
+  const pop = 'BRPOP q 0\r\n';
+  const bench = new Bench();
+  const [replica] = bench.replicas;
+  const [prompt] = [bench.connect(pop), bench.connect(pop)];
+  const confirmed = () => [replica.stream(1).confirmed, replica.stream(2).confirmed];
+  for (const stream of [1, 2])
+    replica.send(stream, '*2\r\n$1\r\nq\r\n$3\r\njob\r\n', pop.length, {
+      wantsConfirmation: true,
+      awaitsReceipt: true,
+    });
+  bench.pass(300);
+  assert.deepEqual(confirmed(), [0, 0]);
+  prompt.connection.receive(pop);
+  bench.report({ hasQuorum: false });
+  bench.pass(5_000);
+  assert.deepEqual(confirmed(), [1, 0]);
+  bench.report({ hasQuorum: true });
+  bench.pass(300);
+  assert.deepEqual(confirmed(), [1, 1]);
+});
+
 test('of several attempts that a pause of the gateway has hidden, only the first runs', () => {
   const bench = new Bench({ unreadMs: () => TIMEOUT_MS });
   for (const { connection } of [bench.connect(INCR), bench.connect(INCR)]) connection.finish();

@@ -182,7 +182,13 @@ export class PlayedReplica implements LinkSocket {
 
   /** Sends output, followed by a checkpoint if `answered` is given. */
   send(number: number, bytes: string, answered?: number, fields: Partial<Checkpoint> = {}): void {
-    const flags = { wantsConfirmation: false, isBlocked: false, isPinned: false, isResumable: true };
+    const flags = {
+      wantsConfirmation: false,
+      awaitsReceipt: false,
+      isBlocked: false,
+      isPinned: false,
+      isResumable: true,
+    };
     this.stream(number).credit -= bytes.length;
     this.link.attached(number);
     this.link.output(

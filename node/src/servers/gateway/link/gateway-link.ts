@@ -388,6 +388,7 @@ function refuse(stream: LinkStream, memberCount: number): void {
     replayFrom: 0,
     state: undefined,
     wantsConfirmation: false,
+    awaitsReceipt: false,
     isBlocked: false,
     isPinned: false,
     isResumable: false,

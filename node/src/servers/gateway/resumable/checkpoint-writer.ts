@@ -26,6 +26,8 @@ export interface CheckpointSource {
   readonly isSharded: boolean;
   /** See `AttachedSession`. */
   readonly needsPromptConfirmation: boolean;
+  /** The position of the last request whose reply awaits a receipt: see `Checkpoint`. */
+  readonly receiptPosition: number;
   /** Returns null unless the connection has a session for this user. */
   sessionIdOf(user: string | null): number | null;
   /** Whether the request after `answered` is blocked. */
@@ -199,6 +201,7 @@ export class CheckpointWriter {
         announces ||
         offset - this.#checkpointedBytes > PAYLOAD_BYTES_MAX ||
         this.#source.needsPromptConfirmation,
+      awaitsReceipt: answered === this.#source.receiptPosition,
       isBlocked: this.#source.isBlockedAfter(answered),
       isPinned: !isResumable || isAnchored || isPinned(state) || this.#bookmark?.saved !== undefined,
       isResumable,

@@ -12,6 +12,7 @@ import { SUBSCRIBE_COMMANDS } from '../../../kv/acl/other-commands.ts';
 import { OK } from '../../../../lib/redis/reply.ts';
 import { Failure, type ReplySink } from '../../../replica/replica-api.ts';
 import type { Caller } from '../../resp/client/caller.ts';
+import { isCeleryJob } from '../../resp/client/quirks/celery.ts';
 import { fullName } from '../../resp/commands/connection-command.ts';
 import { type EncodingListener, isLogged, type PendingRequest } from '../../resp/output/reply-queue.ts';
 import type { CommandEntry } from '../../resp/commands/command-entry.ts';
@@ -49,6 +50,7 @@ const LATE_SUBSCRIPTION =
 export class ResumableConnection implements Resumption, StreamProgress, CheckpointSource, EncodingListener {
   readonly holder: SessionHolder;
   readonly slots: GatewaySlotCheck;
+  receiptPosition = -1;
   readonly #stream: GatewayStream;
   readonly #caller: Caller;
   readonly #parts: ConnectionParts;
@@ -254,6 +256,7 @@ export class ResumableConnection implements Resumption, StreamProgress, Checkpoi
   settling(request: PendingRequest, value: ClientReply): void {
     // The gateway repeats the request instead of passing the failure on.
     if (value instanceof Failure) this.holder.detach(value.reason);
+    if (isCeleryJob(request.name, value)) this.receiptPosition = request.position;
     if (request.previousPosition === this.#stream.visitAfter)
       this.slots.endVisit(this.holder.session?.lastHashSlotAt(request.position));
     // A transaction changes subscriptions only now.

@@ -16,7 +16,7 @@ import type { Reply } from '../../../../lib/redis/reply.ts';
 import { UNREAD_PUSHES_BYTES_MAX } from '../../../pubsub/limits.ts';
 import { Backpressure } from '../output/backpressure.ts';
 import type { Client, ConnectionUsage, DispatcherOwner } from '../client/client.ts';
-import { JOB_COMMAND } from '../client/quirks/job-deliveries.ts';
+import { JOB_COMMAND } from '../client/quirks/celery.ts';
 import { Transaction } from '../commands/transaction/transaction.ts';
 import type { ClientAccess } from '../dispatch/client-access.ts';
 import { ConnectionCaller } from '../dispatch/connection-caller.ts';

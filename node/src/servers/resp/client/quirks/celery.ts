@@ -1,7 +1,10 @@
 /** Recognizes the messages and requests of Celery, and of Kombu, its messaging library. */
+import type { ClientReply } from '../../wire/client-reply.ts';
 
+/** The command with which Celery fetches a job. */
+export const JOB_COMMAND = 'brpop';
 /** Every message of Kombu has this property. */
-export const JOB_MARKER = '"delivery_tag"';
+const JOB_MARKER = '"delivery_tag"';
 
 /**
  * Matches the keys of unacknowledged jobs, of bindings, of results and of queues with a priority. The option
@@ -18,6 +21,13 @@ const RESTORING_COMMANDS: ReadonlySet<string> = new Set(['watch', 'hget']);
 export interface ClientRequest {
   readonly name: string;
   readonly args: readonly string[];
+}
+
+/** A worker records such a job on a second connection, and drops it if that fails. */
+export function isCeleryJob(command: string, reply: ClientReply): boolean {
+  if (command !== JOB_COMMAND || !Array.isArray(reply)) return false;
+  const element: unknown = reply[1];
+  return typeof element === 'string' && element.includes(JOB_MARKER);
 }
 
 /** `sent` holds the arguments that the replica gets. For `EXEC`, they include those of all its commands. */

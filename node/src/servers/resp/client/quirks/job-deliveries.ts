@@ -10,10 +10,7 @@
 import { type EventLoop, REAL_LOOP } from '../../../../flow/event-loop.ts';
 import { JOB_DELAY_MS, JOB_DELAY_MS_MAX } from '../../limits.ts';
 import type { ClientReply } from '../../wire/client-reply.ts';
-import { JOB_MARKER } from './celery.ts';
-
-/** The command with which Celery fetches a job. */
-export const JOB_COMMAND = 'brpop';
+import { isCeleryJob } from './celery.ts';
 
 export class JobDeliveries {
   readonly #loop: EventLoop;
@@ -45,9 +42,7 @@ export class JobDeliveries {
 
   /** Returns true if the reply must not be sent yet. In that case, `resume` is called when the delay ends. */
   withholds(command: string, reply: ClientReply, resume: () => void): boolean {
-    if (!this.areDelayed || command !== JOB_COMMAND || !Array.isArray(reply)) return false;
-    const element: unknown = reply[1];
-    if (typeof element !== 'string' || !element.includes(JOB_MARKER)) return false;
+    if (!this.areDelayed || !isCeleryJob(command, reply)) return false;
     this.#held.push(resume);
     return true;
   }
