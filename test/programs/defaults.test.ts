@@ -9,7 +9,7 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
-import { AT_MOST_ONCE_COUNTER, EVERY_JOB_ONCE, missing } from './testing/guarantees.ts';
+import { AT_MOST_ONCE_COUNTER, missing } from './testing/guarantees.ts';
 import { installAll } from './testing/languages.ts';
 import { DEFAULT_QUEUES, GATEWAY_PROGRAMS } from './testing/program-list.ts';
 import { ProgramRun } from './testing/program-run.ts';
@@ -110,8 +110,10 @@ function isQueue({ program }: ProgramRun): boolean {
 }
 
 /** The jobs that have run so far must all differ. */
-function checkRepetitions({ done }: ProgramRun): string {
-  return EVERY_JOB_ONCE.check({ answers: [], done }, 0);
+function checkRepetitions({ done, output }: ProgramRun): string {
+  const repeated = done.filter((number, index) => done.indexOf(number) < index);
+  assert.deepEqual(repeated, [], `these jobs were done again: ${repeated.join(' ')}\n${output}`);
+  return 'none done again';
 }
 
 test('programs with default settings behind a gateway', { skip }, async (t) => {
@@ -163,7 +165,8 @@ test('programs with default settings behind a gateway', { skip }, async (t) => {
   await t.test(`${ROUNDS} kills of the gateway`, async (phase) => {
     site.keepOnly(DEFAULT_QUEUES);
     for (let round = 0; round < ROUNDS; round += 1) await site.killGateway(t);
-    for (const run of site.runs) run.endLoad();
+    for (const run of site.runs)
+      phase.diagnostic(`the recovery of ${run.program.name} has found ${await run.recover()} jobs`);
     await judge(phase, site, 'loses no job', ({ done }) => `${done.length - new Set(done).size} done again`);
   });
 

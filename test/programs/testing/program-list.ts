@@ -24,6 +24,8 @@ export interface Program {
   readonly worker?: CommandLine;
   /** Jobs whose reply was cut off return to the queue only when their worker is gone. */
   readonly recoversByRestart?: boolean;
+  /** Runs the library's own recovery of the jobs of broken workers now, and prints their number. */
+  readonly recovery?: CommandLine;
 }
 
 type Application = Pick<Program, 'language' | 'client'>;
@@ -107,12 +109,14 @@ export const DEFAULT_QUEUES: readonly Program[] = [
     name: 'Celery',
     ...python('celery_defaults'),
     worker: pythonModule('celery -A celery_defaults_app worker'),
+    recovery: [PYTHON, 'celery_recovery.py'],
     guarantee: EVERY_JOB,
   },
   {
     name: 'RQ',
     ...python('rq'),
     worker: pythonModule('rq.cli worker --config driver --quiet'),
+    recovery: [PYTHON, 'rq_recovery.py'],
     guarantee: EVERY_JOB,
   },
   { name: 'BullMQ', ...node('bullmq-defaults'), guarantee: EVERY_JOB },

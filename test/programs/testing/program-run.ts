@@ -1,5 +1,7 @@
 /** A program under a steady load, and the history of what it did. */
+import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { eventually, inTime } from '../../../node/lib/testing/eventually.ts';
 import { ApplicationProcess } from './application-process.ts';
 import { type Answer, type History, missing } from './guarantees.ts';
@@ -25,6 +27,7 @@ export class ProgramRun implements History {
   readonly done: number[] = [];
   intervalsWorked = 0;
   readonly program: Program;
+  readonly #port: number;
   readonly #lines: string[] = [];
   readonly #clients: readonly ApplicationProcess[];
   readonly #workers: readonly ApplicationProcess[];
@@ -37,6 +40,7 @@ export class ProgramRun implements History {
     const start = (line: CommandLine): ApplicationProcess =>
       new ApplicationProcess(line, folderOf(program.language), port, (text) => this.#hear(text));
     this.program = program;
+    this.#port = port;
     this.#workers = program.worker === undefined ? [] : [start(program.worker)];
     this.#clients = Array.from({ length: program.clients ?? 1 }, () => start(program.client));
     this.#load = Promise.all(this.#clients.map((client) => this.#ask(client, isRush)));
@@ -101,6 +105,22 @@ export class ProgramRun implements History {
       () => missing(this).length <= lostPerKill * kills,
       RECOVERY_MS_MAX,
     );
+  }
+
+  /** Stops the load, and runs the program's recovery when its worker is idle. Returns the number of jobs found. */
+  async recover(): Promise<number> {
+    const { recovery, language } = this.program;
+    this.endLoad();
+    if (recovery === undefined) return 0;
+    await inTime('the last requests are answered', this.#load);
+    const last = this.answers.findLast(({ values }) => values !== undefined)?.number ?? 0;
+    await eventually(
+      () => `job ${last} is done\n${this.output}`,
+      () => this.done.includes(last),
+    );
+    const [file, ...args] = recovery;
+    const env = { ...process.env, REDIS_PORT: String(this.#port), PYTHONDONTWRITEBYTECODE: '1' };
+    return Number((await promisify(execFile)(file, args, { cwd: folderOf(language), env })).stdout);
   }
 
   stop(): void {
