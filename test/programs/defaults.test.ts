@@ -166,7 +166,7 @@ test('programs with default settings behind a gateway', { skip }, async (t) => {
     site.keepOnly(DEFAULT_QUEUES);
     for (let round = 0; round < ROUNDS; round += 1) await site.killGateway(t);
     for (const run of site.runs)
-      phase.diagnostic(`the recovery of ${run.program.name} has found ${await run.recover()} jobs`);
+      phase.diagnostic(`the recovery of ${run.program.name} has found ${await run.recover(ROUNDS)} jobs`);
     await judge(phase, site, 'loses no job', ({ done }) => `${done.length - new Set(done).size} done again`);
   });
 

@@ -1,4 +1,5 @@
 /** The programs, how each is started, and what it promises. */
+import { cpus } from 'node:os';
 import {
   BROADCAST,
   COUNTER,
@@ -25,7 +26,7 @@ export interface Program {
   /** Jobs whose reply was cut off return to the queue only when their worker is gone. */
   readonly recoversByRestart?: boolean;
   /** Runs the library's own recovery of the jobs of broken workers now, and prints their number. */
-  readonly recovery?: CommandLine;
+  readonly recovery?: { readonly command: CommandLine; readonly jobsPerKill: number };
 }
 
 type Application = Pick<Program, 'language' | 'client'>;
@@ -109,14 +110,15 @@ export const DEFAULT_QUEUES: readonly Program[] = [
     name: 'Celery',
     ...python('celery_defaults'),
     worker: pythonModule('celery -A celery_defaults_app worker'),
-    recovery: [PYTHON, 'celery_recovery.py'],
+    // A worker reserves four jobs for each core.
+    recovery: { command: [PYTHON, 'celery_recovery.py'], jobsPerKill: 4 * cpus().length },
     guarantee: EVERY_JOB,
   },
   {
     name: 'RQ',
     ...python('rq'),
     worker: pythonModule('rq.cli worker --config driver --quiet'),
-    recovery: [PYTHON, 'rq_recovery.py'],
+    recovery: { command: [PYTHON, 'rq_recovery.py'], jobsPerKill: 1 },
     guarantee: EVERY_JOB,
   },
   { name: 'BullMQ', ...node('bullmq-defaults'), guarantee: EVERY_JOB },

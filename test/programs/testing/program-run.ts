@@ -1,4 +1,5 @@
 /** A program under a steady load, and the history of what it did. */
+import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
@@ -108,7 +109,7 @@ export class ProgramRun implements History {
   }
 
   /** Stops the load, and runs the program's recovery when its worker is idle. Returns the number of jobs found. */
-  async recover(): Promise<number> {
+  async recover(kills: number): Promise<number> {
     const { recovery, language } = this.program;
     this.endLoad();
     if (recovery === undefined) return 0;
@@ -118,9 +119,11 @@ export class ProgramRun implements History {
       () => `job ${last} is done\n${this.output}`,
       () => this.done.includes(last),
     );
-    const [file, ...args] = recovery;
+    const [file, ...args] = recovery.command;
     const env = { ...process.env, REDIS_PORT: String(this.#port), PYTHONDONTWRITEBYTECODE: '1' };
-    return Number((await promisify(execFile)(file, args, { cwd: folderOf(language), env })).stdout);
+    const jobs = Number((await promisify(execFile)(file, args, { cwd: folderOf(language), env })).stdout);
+    assert(jobs <= recovery.jobsPerKill * kills, `${kills} kills have interrupted ${jobs} jobs`);
+    return jobs;
   }
 
   stop(): void {

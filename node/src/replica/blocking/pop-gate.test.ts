@@ -26,8 +26,8 @@ test('an unconfirmed job above the memory budget holds up only the pops of other
   replica.store.state.deliveries.add('dead 1', 1, popped);
   replica.words('RPUSH', 'large', 'j'.repeat(100_000));
   replica.words('RPUSH', 'huge', 'j'.repeat(5_000_000));
-  replica.wait('BLPOP large 0');
   replica.wait('BLPOP huge 0');
+  replica.wait('BLPOP large 0');
   replica.apply();
   assert.equal(replica.answers.length, 1);
   assert.equal(replica.call('LLEN huge'), 1);

@@ -53,7 +53,8 @@ export class PopGate implements OutcomeObserver {
   /** Returns false if the pop is held. The caller must then keep later requests from overtaking it. */
   write(request: PopRequest, code: number, args: readonly string[], sink: WriteSink, token: number): boolean {
     const bytes = this.#largeBytes(request);
-    const mayPass = !this.#awaitsGive && (bytes === 0 || (this.#held.size === 0 && this.#hasRoom(bytes)));
+    const mayPass =
+      !this.#awaitsGive && (bytes === 0 || (!this.#waitsForTurn(bytes) && this.#hasRoom(bytes)));
     if (mayPass) this.#pass(bytes, code, args, sink, token);
     else this.#held.add({ request, code, args, sink, token });
     return mayPass;
@@ -72,6 +73,7 @@ export class PopGate implements OutcomeObserver {
     let isFull = false;
     for (const pop of this.#held) {
       const bytes = this.#largeBytes(pop.request);
+      if (this.#awaitsHugeJob(bytes)) continue;
       isFull ||= bytes > 0 && !this.#hasRoom(bytes);
       if (isFull && bytes > 0) continue;
       this.#held.delete(pop);
@@ -102,10 +104,23 @@ export class PopGate implements OutcomeObserver {
     return bytes > SMALL_BYTES_MAX ? bytes : 0;
   }
 
+  #waitsForTurn(bytes: number): boolean {
+    if (this.#held.size === 0) return false;
+    return (
+      bytes > LOAD_BYTES_MAX ||
+      this.#held.values().some(({ request }) => !this.#awaitsHugeJob(this.#largeBytes(request)))
+    );
+  }
+
+  /** A huge job whose gateway has died stays for a minute. It holds up only the pops of other huge ones. */
+  #awaitsHugeJob(bytes: number): boolean {
+    const { state, units } = this.#options.applier.store;
+    return bytes > LOAD_BYTES_MAX && state.deliveries.bytes > units.memoryBudgetBytes;
+  }
+
   #hasRoom(bytes: number): boolean {
     const { state, units } = this.#options.applier.store;
     const budgetBytes = units.memoryBudgetBytes;
-    // A huge job whose gateway has died stays for a minute, and holds up only other huge ones.
     const heldBytes = bytes > LOAD_BYTES_MAX ? state.deliveries.bytes : state.deliveries.load;
     return this.#loggedBytes === 0
       ? heldBytes <= budgetBytes
