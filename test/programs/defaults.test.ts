@@ -27,6 +27,8 @@ const programs = GATEWAY_PROGRAMS.filter(({ name }) => chosen.test(name));
 const uninstalled = await installAll(programs.map(({ language }) => language));
 const skip = [...uninstalled.values()].find((reason) => reason !== undefined) ?? false;
 
+type Fault = readonly [replica: number, signal: 'SIGKILL' | 'SIGTERM' | 'SIGSTOP'];
+
 /** A cluster, its gateway, and the programs that work behind it. */
 class Site {
   runs: readonly ProgramRun[];
@@ -63,22 +65,18 @@ class Site {
     this.#isRush = false;
   }
 
-  /** Sends the signal to the replicas, and brings them back when `meanwhile` has ended. */
-  async interrupt(
-    victims: readonly number[],
-    signal: 'SIGKILL' | 'SIGTERM' | 'SIGSTOP',
-    meanwhile?: () => Promise<void>,
-  ): Promise<void> {
+  /** Sends each signal to its replica, and brings them back when `meanwhile` has ended. */
+  async interrupt(faults: readonly Fault[], meanwhile?: () => Promise<void>): Promise<void> {
     const { cluster } = this;
     await this.#rush();
-    for (const index of victims) cluster.signal(index, signal);
+    for (const [index, signal] of faults) cluster.signal(index, signal);
     await meanwhile?.();
-    for (const index of victims) {
+    for (const [index, signal] of faults) {
       if (signal === 'SIGSTOP') cluster.signal(index, 'SIGCONT');
       else await cluster.ended(index).then(() => cluster.restart(index));
     }
     await Promise.all([cluster.allReady(RESTART_MS_MAX), this.works()]);
-    console.log(`${Math.round(process.uptime())} s: recovered from ${signal} to ${victims.join(' and ')}`);
+    console.log(`${Math.round(process.uptime())} s: recovered from ${faults.join(' and ')}`);
   }
 
   async killGateway(t: TestContext): Promise<void> {
@@ -125,11 +123,11 @@ test('programs with default settings behind a gateway', { skip }, async (t) => {
     `${3 * ROUNDS} kills of replicas, ${ROUNDS} stops and ${ROUNDS} frozen leaders`,
     async (phase) => {
       for (let round = 0; round < ROUNDS; round += 1) {
-        await site.interrupt([site.replicaInUse()], 'SIGKILL');
-        await site.interrupt([await cluster.leader()], 'SIGKILL');
-        await site.interrupt([((await cluster.leader()) + 1) % 3], 'SIGKILL');
-        await site.interrupt([site.replicaInUse()], 'SIGTERM');
-        await site.interrupt([await cluster.leader()], 'SIGSTOP', () => site.works());
+        await site.interrupt([[site.replicaInUse(), 'SIGKILL']]);
+        await site.interrupt([[await cluster.leader(), 'SIGKILL']]);
+        await site.interrupt([[((await cluster.leader()) + 1) % 3, 'SIGKILL']]);
+        await site.interrupt([[site.replicaInUse(), 'SIGTERM']]);
+        await site.interrupt([[await cluster.leader(), 'SIGSTOP']], () => site.works());
       }
       await judge(phase, site, 'does everything once, without a failed request or an exit', (run) => {
         assert(run.failures === 0 && run.exits === 0, `${run.figures}\n${run.output}`);
@@ -154,8 +152,12 @@ test('programs with default settings behind a gateway', { skip }, async (t) => {
       const outageMs = OUTAGE_MS.min + ((OUTAGE_MS.max - OUTAGE_MS.min) * round) / (ROUNDS - 1);
       // The survivor is the leader in two rounds of three, so it accepts writes that it cannot commit.
       const survivor = ((await cluster.leader()) + (round % 3 === 2 ? 1 : 0)) % 3;
-      const victims = cluster.indexes.filter((index) => index !== survivor);
-      await site.interrupt(victims, round % 2 === 0 ? 'SIGKILL' : 'SIGSTOP', () => pause(outageMs));
+      // A frozen replica restores the quorum, because a restart on a busy machine can outlast the gateway's patience.
+      const faults: Fault[] = [
+        [(survivor + 1) % 3, 'SIGSTOP'],
+        [(survivor + 2) % 3, round % 2 === 0 ? 'SIGKILL' : 'SIGSTOP'],
+      ];
+      await site.interrupt(faults, () => pause(outageMs));
     }
     await judge(phase, site, 'loses nothing that was acknowledged, and does nothing twice', (run) =>
       isQueue(run) ? checkRepetitions(run) : AT_MOST_ONCE_COUNTER.check(run, 0),

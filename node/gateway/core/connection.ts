@@ -8,7 +8,7 @@ import { type BufferUser, ConnectionBuffers } from './connection-buffers.ts';
 import { CLOSED_BY_APPLICATION, type DepartedConnection, Departure } from './departure.ts';
 import type { ApplicationSocket, CloseReason, GatewayOptions, MoveReason } from './gateway-io.ts';
 import { LateReplies } from './late-replies.ts';
-import { DRAIN_QUIET_MS, ORPHANS_MAX, SETTLE_MS } from './limits.ts';
+import { DRAIN_QUIET_MS, ORPHANS_MAX, RETRY_WAIT_MS, SETTLE_MS } from './limits.ts';
 import { exhaustionText, ReconnectBackoff } from './reconnect-backoff.ts';
 import { type GuardContext, type GuardedConnection, RetryGuard } from './retries/retry-guard.ts';
 import type { Requests } from './retries/write-finder.ts';
@@ -32,6 +32,8 @@ export interface ConnectionContext extends GuardContext {
   readonly orphans: Set<Connection>;
   /** How long memory has been exhausted without any request being answered. */
   stuckMs: number;
+  /** The last tick at which any request had waited long, without being blocked. */
+  stalledAtMs: number;
   /** The times of the last two ticks. Input that is read now cannot have arrived before the earlier one. */
   tickMs: number;
   previousTickMs: number;
@@ -382,13 +384,15 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
     if (this.#buffers.isUnreadTooLong)
       return this.destroy('memory', 'the buffers are full, and the application does not read its replies');
     if (!this.isOpen) return this.#buffers.applyBackpressure();
-    if (this.#late.tick(this.#socket, this.upstream.isCutOff)) {
+    if (this.#late.tick(this.#socket, this.#context.stalledAtMs >= this.#context.previousTickMs)) {
       this.#retries.forget(() => true);
       return this.end('application', CLOSED_BY_APPLICATION);
     }
 
     this.#addInput(this.#retries.tick(nowMs - this.#context.previousTickMs));
     if (!this.hasInputEnded) this.#retries.noteReading(this.#buffers.isReading || this.#checkpoint.isBlocked);
+    if (this.#retries.waitedMs >= RETRY_WAIT_MS && !this.#checkpoint.isBlocked)
+      this.#context.stalledAtMs = nowMs;
     const waits = this.#waits;
     this.#backoff.tick(elapsedMs, this.upstream.isStranded);
     waits.tick(elapsedMs, nowMs, this.#checkpoint.isBlocked);
@@ -573,6 +577,7 @@ export class Connection implements DepartedConnection, BufferUser, GuardedConnec
 
   #stopServing(reason: CloseReason, detail: string): void {
     this.#phase = 'ending';
+    this.#late.noteEnd();
     this.#leaveNotes();
     this.#decideWrites(reason);
     this.upstream.close();

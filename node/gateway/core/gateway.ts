@@ -65,6 +65,7 @@ export class Gateway implements LinkListener {
       abandoned: this.abandoned,
       followsPause: () => this.#resumedTicks > 0 || (options.unreadMs?.() ?? 0) >= LONG_PAUSE_MS,
       stuckMs: 0,
+      stalledAtMs: Number.NEGATIVE_INFINITY,
       tickMs: 0,
       previousTickMs: 0,
     };

@@ -4,6 +4,7 @@ import { encodeCommands } from '../../../lib/redis/encode-commands.ts';
 import { GatewayBench, type PlayedApplication } from '../testing/gateway-bench.ts';
 
 const INCR = 'INCR n\r\n';
+const POP = 'BRPOP q 0\r\n';
 const TIMEOUT_MS = 1_000;
 
 /** A gateway whose first replica answers when the test says so. */
@@ -194,26 +195,43 @@ test('the elements of a late reply return only if its client has provably not re
   }
 });
 
-test('a job that awaits a receipt is confirmed by the next request, or after half a second with a quorum', () => {
-  const pop = 'BRPOP q 0\r\n';
+/** The first connection gets a job that awaits a receipt. */
+function withJob(): { bench: Bench; worker: PlayedApplication; confirmed: () => number } {
   const bench = new Bench();
   const [replica] = bench.replicas;
-  const [prompt] = [bench.connect(pop), bench.connect(pop)];
-  const confirmed = () => [replica.stream(1).confirmed, replica.stream(2).confirmed];
-  for (const stream of [1, 2])
-    replica.send(stream, '*2\r\n$1\r\nq\r\n$3\r\njob\r\n', pop.length, {
-      wantsConfirmation: true,
-      awaitsReceipt: true,
-    });
-  bench.pass(300);
-  assert.deepEqual(confirmed(), [0, 0]);
-  prompt.connection.receive(pop);
-  bench.report({ hasQuorum: false });
-  bench.pass(5_000);
-  assert.deepEqual(confirmed(), [1, 0]);
-  bench.report({ hasQuorum: true });
-  bench.pass(300);
-  assert.deepEqual(confirmed(), [1, 1]);
+  const worker = bench.connect(POP);
+  replica.send(1, '*2\r\n$1\r\nq\r\n$3\r\njob\r\n', POP.length, {
+    wantsConfirmation: true,
+    awaitsReceipt: true,
+  });
+  return { bench, worker, confirmed: () => replica.stream(1).confirmed };
+}
+
+test('a job that awaits a receipt is confirmed by the next request, or after half a second', () => {
+  const [prompt, busy] = [withJob(), withJob()];
+  for (const { bench } of [prompt, busy]) bench.pass(300);
+  assert.deepEqual([prompt.confirmed(), busy.confirmed()], [0, 0]);
+  prompt.worker.connection.receive(POP);
+  busy.bench.pass(300);
+  assert.deepEqual([prompt.confirmed(), busy.confirmed()], [1, 1]);
+});
+
+test('a job returns if its worker leaves while the request that records it is waiting', () => {
+  for (const [isRecorded, written] of [
+    [true, POP.length],
+    [false, 0],
+  ] as const) {
+    const { bench, worker, confirmed } = withJob();
+    const [replica] = bench.replicas;
+    bench.connect(INCR);
+    bench.pass(10_000);
+    assert.equal(confirmed(), 0);
+    if (isRecorded) replica.send(2, ':1\r\n', INCR.length);
+    bench.pass(1_000);
+    worker.connection.finish();
+    bench.pass(1_000);
+    assert.equal(replica.notes.at(-1)?.[0]?.written, written);
+  }
 });
 
 test('of several attempts that a pause of the gateway has hidden, only the first runs', () => {
