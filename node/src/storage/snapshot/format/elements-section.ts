@@ -26,7 +26,7 @@ import type { RecordSource } from '../../../kv/database/database-view.ts';
 import { readUint32, writeUint32 } from '../../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
-import type { LargeCollection } from './records-section.ts';
+import type { LargeCollection } from './large-collections.ts';
 import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWriter } from './section.ts';
 
 export const KIND_ELEMENTS = 5;
@@ -48,12 +48,12 @@ interface Item {
 
 export class ElementsWriter implements SectionWriter {
   readonly #view: RecordSource;
-  readonly #collections: readonly LargeCollection[];
+  readonly #collections: Iterable<LargeCollection>;
   readonly #wholeBytesMax: number;
   #items: Generator<Item> | undefined;
 
   /** `collections` must be complete before the first chunk is requested. */
-  constructor(view: RecordSource, collections: readonly LargeCollection[], agreedVersion = VERSION) {
+  constructor(view: RecordSource, collections: Iterable<LargeCollection>, agreedVersion = VERSION) {
     this.#wholeBytesMax = rulesOf(agreedVersion).splitsLongElements ? PIECE_BYTES : Number.POSITIVE_INFINITY;
     this.#view = view;
     this.#collections = collections;

@@ -18,12 +18,12 @@ import {
   withValue,
 } from '../../../kv/heap/key-record.ts';
 import { STORED_TYPES } from '../../../kv/heap/value-type.ts';
-import type { SequenceRoot } from '../../../kv/pages/sequence.ts';
 import type { StoreRestorer } from '../../../kv/store-restorer.ts';
 import type { RecordSource } from '../../../kv/database/database-view.ts';
 import { readUint32, readUint48 } from '../../../codec/bytes.ts';
 import { CHUNK_FIELDS_BYTES, type ChunkBuffer } from './chunk.ts';
 import type { SnapshotHeader } from './header.ts';
+import type { LargeCollections } from './large-collections.ts';
 import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWriter } from './section.ts';
 
 export const KIND_RECORDS = 2;
@@ -32,18 +32,12 @@ const RECORD_FIXED_BYTES = 40;
 /** Keys are shorter than 2^24 bytes. */
 const TYPE_FACTOR = 2 ** 24;
 
-/** A collection whose elements are still to be written. */
-export interface LargeCollection {
-  readonly key: string;
-  readonly roots: readonly SequenceRoot[];
-}
-
 export class RecordsWriter implements SectionWriter {
   readonly #view: RecordSource;
-  readonly #large: LargeCollection[];
+  readonly #large: LargeCollections;
 
   /** Adds each large collection that it encounters to `large`. */
-  constructor(view: RecordSource, large: LargeCollection[]) {
+  constructor(view: RecordSource, large: LargeCollections) {
     this.#view = view;
     this.#large = large;
   }
@@ -69,7 +63,7 @@ export class RecordsWriter implements SectionWriter {
   #withoutElements(image: RecordImage): RecordImage {
     const places = elementPlaces(image.value);
     if (places === undefined) return image;
-    this.#large.push({ key: image.key, roots: places.roots });
+    this.#large.add({ key: image.key, roots: places.roots });
     return { ...image, value: withoutPages(image.value) };
   }
 }

@@ -41,7 +41,8 @@ import {
   readRecentDeletions,
   RecentDeletionsWriter,
 } from './recent-deletions-section.ts';
-import { KIND_RECORDS, type LargeCollection, readRecords, RecordsWriter } from './records-section.ts';
+import { LargeCollections } from './large-collections.ts';
+import { KIND_RECORDS, readRecords, RecordsWriter } from './records-section.ts';
 import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.ts';
 import {
   KIND_DEFINITIONS,
@@ -64,7 +65,7 @@ const END_BYTES = 18;
 
 /** The sections of a snapshot, in their order. */
 export function sectionsOf(view: ViewContent, agreedVersion: number | undefined): SectionWriter[] {
-  const large: LargeCollection[] = [];
+  const large = new LargeCollections();
   return [
     ...otherDatabasesOf(view, agreedVersion),
     new RecordsWriter(view, large),
@@ -84,7 +85,7 @@ function otherDatabasesOf(view: ViewContent, agreedVersion: number | undefined):
   const { header, otherDatabases } = view;
   if (otherDatabases.length === 0) return [];
   const sections = otherDatabases.flatMap((database) => {
-    const large: LargeCollection[] = [];
+    const large = new LargeCollections();
     return [
       new MarkerWriter(database.header),
       new RecordsWriter(database, large),
