@@ -54,7 +54,7 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
     severity: 'warning',
     for: '10m',
     // Only an exempt cluster has no quota, or one above the safe quota. It evicts nothing at the safe quota.
-    expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes) ${AT_LEADER})`,
+    expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes unless paxoskv_data_volume_quota_bytes > 0) ${AT_LEADER})`,
     summary: `The data of ${CLUSTER} is outgrowing the memory of its replicas`,
     description:
       'The data uses {{ $value | humanizePercentage }} of the safe quota, which this cluster does not enforce. Above it, the kernel may kill the replicas (OOMKilled).',

@@ -36,7 +36,11 @@ export const RECORDING_RULES: readonly RecordingRule[] = [
     // A cache is meant to be full.
     expr: `max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes) / (paxoskv_data_quota_bytes > 0) ${AT_LEADER})`,
   },
-  { record: 'paxoskv:data_of_memory:ratio', expr: 'paxoskv_data_bytes / paxoskv_memory_limit_bytes' },
+  {
+    record: 'paxoskv:data_of_memory:ratio',
+    // A replica with values on disk holds only a part of its data in memory.
+    expr: '((paxoskv_data_resident_bytes and paxoskv_data_cold_bytes > 0) or paxoskv_data_bytes) / paxoskv_memory_limit_bytes',
+  },
   { record: 'paxoskv:heap_used:ratio', expr: 'nodejs_heap_size_used_bytes / paxoskv_heap_limit_bytes' },
   {
     // Each clock is compared with Prometheus' own clock, which cancels out.

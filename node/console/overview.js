@@ -115,7 +115,8 @@ function quotaText(frame) {
   const { data, usage } = leading(frame);
   const quota = data.quotaBytes === 0 ? 'no quota' : `quota: ${size(data.quotaBytes)}`;
   const isExempt = !usage.budgetEnforced && usage.safeQuotaBytes > 0;
-  return isExempt ? `${quota}; safe: ${size(usage.safeQuotaBytes)}` : quota;
+  if (isExempt) return `${quota}; safe: ${size(usage.safeQuotaBytes)}`;
+  return usage.coldBytes ? `${quota}; on disk: ${size(usage.coldBytes)}` : quota;
 }
 
 /** @param {string} ballot */

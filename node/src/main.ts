@@ -4,6 +4,7 @@ import { processLogger } from '../lib/logging/process-logger.ts';
 import { parseOptions } from './process/options/options.ts';
 import { LinkBinding } from './process/peers/link-binding.ts';
 import { contactPeers } from './process/peers/peers.ts';
+import { watchVolume } from './process/recovery/cold-data.ts';
 import { openDirectory } from './process/recovery/data-directory.ts';
 import { Halting } from './process/recovery/halting.ts';
 import { replayLog } from './process/recovery/replay.ts';
@@ -45,8 +46,9 @@ const endStartupGuard = guardStartup(memory.guard, budget.shares, liveness.start
 const directory = openDirectory(setup);
 const { copyCheck } = directory;
 const halting = new Halting(setup, directory);
-const binding = new LinkBinding(setup);
-replayLog(setup, { ...directory, halting, makeLinks: binding.makeLinks }, (started) => {
+const volume = watchVolume(options);
+const binding = new LinkBinding(setup, volume);
+replayLog(setup, { ...directory, halting, volume, makeLinks: binding.makeLinks }, (started) => {
   const served = observeReplica(setup, started);
   copyCheck.record();
   watchCapacity(setup, started.replica);

@@ -31,7 +31,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
   },
   {
     name: 'quick',
-    commands: [TEST, `${TEST} --heavy`],
+    commands: [TEST, `${TEST} --heavy`, `PAXOSKV_TEST_COLD=1 ${TEST} node/src/kv/commands/`],
     needs: ['git history', 'openssl', 'redis', 'zsh'],
   },
   ordinarySizes('crashes', ['durability'], ['btrfs', 'git history', 'root']),

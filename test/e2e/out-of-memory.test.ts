@@ -9,8 +9,10 @@ const REPORTED_MS = 60_000;
 /** Processes that are each smaller than the replica, so that the kernel chooses the replica. */
 const EXHAUST_MEMORY = `for i in 1 2 3 4 5 6 7 8; do node -e 'const kept = Buffer.alloc(3e7, 1); setTimeout(() => kept.length, 3e4)' & done; wait`;
 
+/** The memory alone limits the data. */
 const limitedTo = (memory: string): object => ({
   resources: { ...SMALL_SPEC.resources, limits: { memory } },
+  pod: { env: [{ name: 'PAXOSKV_VOLUME_SIZE', value: '0' }] },
 });
 
 async function assertNoRestarts(cluster: Cluster): Promise<void> {

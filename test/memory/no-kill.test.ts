@@ -43,7 +43,7 @@ async function startCluster(
   const cluster = new LimitedCluster();
   running = cluster;
   t.after(() => cluster.end());
-  await cluster.start(program, limitMib * MIB, reservedBytes);
+  await cluster.start(program, limitMib * MIB, { reservedBytes });
   return cluster;
 }
 

@@ -73,6 +73,7 @@ export interface ClusterChoices {
   /** The first port, for tests that need particular ports. */
   readonly portBase?: number;
   readonly dataQuota?: string;
+  /** It also sets the quota, unless the environment has `PAXOSKV_VOLUME_SIZE`. */
   readonly memoryLimit?: string;
   readonly drainTime?: string;
   readonly loadBalancer?: string;
@@ -134,7 +135,8 @@ export class RealCluster {
 
   private constructor(replicas: number, portBase: number, choices: ClusterChoices, join: boolean) {
     const { access = NO_CREDENTIALS, program = REPLICA_PROGRAM, parent = tmpdir() } = choices;
-    const { dataQuota, drainTime, environment, consoleWrites = false } = choices;
+    const { dataQuota, drainTime, consoleWrites = false } = choices;
+    const environment = { ...(choices.memoryLimit && { PAXOSKV_VOLUME_SIZE: '0' }), ...choices.environment };
     this.#client = new AdminClient(access);
     this.directory = choices.directory ?? mkdtempSync(path.join(parent, 'paxoskv-cluster-'));
     this.#lines = Array.from({ length: replicas }, () => []);

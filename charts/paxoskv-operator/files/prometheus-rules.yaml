@@ -15,7 +15,7 @@ groups:
       - record: paxoskv:data_quota:ratio
         expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes - paxoskv_data_evictable_bytes) / (paxoskv_data_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
       - record: paxoskv:data_of_memory:ratio
-        expr: paxoskv_data_bytes / paxoskv_memory_limit_bytes
+        expr: ((paxoskv_data_resident_bytes and paxoskv_data_cold_bytes > 0) or paxoskv_data_bytes) / paxoskv_memory_limit_bytes
       - record: paxoskv:heap_used:ratio
         expr: nodejs_heap_size_used_bytes / paxoskv_heap_limit_bytes
       - record: paxoskv:clock_spread:seconds
@@ -183,7 +183,7 @@ groups:
           runbook: 'Read docs/runbooks/PaxosKVQuotaReached.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVQuotaReached.md"'
           runbook_url: docs/runbooks/PaxosKVQuotaReached.md
       - alert: PaxosKVSafeQuotaNearlyReached
-        expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
+        expr: max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes unless paxoskv_data_volume_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
         for: 10m
         labels:
           severity: warning

@@ -780,7 +780,7 @@ PaxosKVQuotaNearlyReached: |
   the lower of two limits:
 
   - the configured quota (`maxmemory`, `--data-quota`, `spec.engine.dataQuota`)
-  - the safe quota, which is the amount of data that fits in the member with the least memory
+  - the amount of data that fits in the volume and the memory of the smallest member
 
   This alert does not count keys that [can be evicted](docs/develop/eviction.md).
 
@@ -830,11 +830,11 @@ PaxosKVQuotaReached: |
   ## Mitigation
 
   1. Delete data. This takes effect immediately.
-  2. If `paxoskv_data_quota_bytes` equals `paxoskv_data_safe_quota_bytes`, the limit in effect is the *safe
-     quota*: the amount of data that fits in the member with the least memory. Give all members [more
+  2. If the `OOM` error names the volume, [enlarge the volumes](docs/kubernetes/volumes.md#growing-volumes). If it
+     names the memory, or `paxoskv_data_quota_bytes` equals `paxoskv_data_safe_quota_bytes`, give all members [more
      memory](docs/runbooks/PaxosKVMemoryNearlyFull.md#more-memory). If the data has outgrown one machine, consider
      [shards](docs/operate/sharding.md#when-to-shard).
-  3. If the two metrics differ, the limit in effect is the configured quota. Check that the disks are large
+  3. Otherwise, the limit in effect is the configured quota. Check that the disks are large
      enough, and raise that quota. With the operator, set `spec.engine.dataQuota` to at most a third of
      `storage.size`. Without the operator, run `paxosctl config set maxmemory SIZE`, which
      [overrides](docs/operate/settings.md#precedence) `--data-quota`.
@@ -845,7 +845,7 @@ PaxosKVSafeQuotaNearlyReached: |
   The [commands](docs/reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.
 
   ```promql
-  max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
+  max by (namespace, job, paxoskv_dev_cluster) ((paxoskv_data_bytes / (paxoskv_data_safe_quota_bytes > 0) > 0.85 unless (paxoskv_data_quota_bytes > 0) <= paxoskv_data_safe_quota_bytes unless paxoskv_data_volume_quota_bytes > 0) and on (namespace, job, paxoskv_dev_cluster, instance) (paxoskv_is_leader == 1))
   ```
 
   ## Meaning

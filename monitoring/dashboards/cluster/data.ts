@@ -22,11 +22,10 @@ export const data: PanelRow = {
     }),
     graph({
       title: 'Data size',
-      shows:
-        "Size of each cluster's data, as its quota counts it, and the quota if there is one. All data is in memory.",
+      shows: "Size of each cluster's data, as its quota counts it, and the quota if there is one.",
       normal: 'Well below the quota.',
       ifNot:
-        'At the quota, writes that add data fail with OOM, or status 507 over HTTP. Delete keys, let them expire, or raise the quota and the memory.',
+        'At the quota, writes that add data fail with OOM, or status 507 over HTTP. Delete keys, let them expire, or raise the quota, the volumes or the memory.',
       queries: [
         { expression: max(ofClusters('paxoskv_data_bytes'), PER_CLUSTER), legend: `{{${CLUSTER_LABEL}}}` },
         {
@@ -77,6 +76,30 @@ export const data: PanelRow = {
       ],
       unit: units.count,
       width: 6,
+    }),
+    graph({
+      title: 'Data in memory and on disk',
+      shows:
+        'Memory that the data takes in each pod, and the size of the values that it keeps on disk instead.',
+      normal: 'Nothing is on disk until the data exceeds the safe quota, as in a long queue.',
+      ifNot: 'If values stay on disk although no queue is long, check "Waiting for values on disk".',
+      queries: [
+        { expression: max(ofPods('paxoskv_data_resident_bytes'), 'pod'), legend: 'memory {{pod}}' },
+        { expression: max(ofPods('paxoskv_data_cold_bytes'), 'pod'), legend: 'disk {{pod}}' },
+      ],
+      unit: units.bytes,
+      width: 12,
+    }),
+    graph({
+      title: 'Waiting for values on disk',
+      shows: 'Share of the time in which each pod serves nobody, because it reads a value from its disk.',
+      normal: 'Below 10%, except while a long queue drains or a snapshot is written.',
+      ifNot: 'The values that clients use do not fit in memory. Raise the memory limit.',
+      queries: [
+        { expression: max(rate(ofPods('paxoskv_data_cold_wait_seconds_total')), 'pod'), legend: '{{pod}}' },
+      ],
+      unit: units.share,
+      width: 12,
     }),
     graph({
       title: 'Keys by database',

@@ -2,6 +2,7 @@
  * Rebuilds a replica's state from a snapshot and the log entries after it, with the same code that replicas
  * use.
  */
+import { tmpdir } from 'node:os';
 import { type Halt, haltText } from '../../lib/admin-api/halt.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
@@ -17,6 +18,7 @@ import { snapshotName } from '../../src/storage/snapshot/file-name.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
+import { scratchTier } from './scratch-tier.ts';
 
 /** paxosctl has no requests in any log, so it needs no process id. */
 const NO_PROCESS = 0;
@@ -49,7 +51,8 @@ export class ReplicaState {
    * The limits must be those of the replicas that wrote the log. Only the simulator overrides the defaults.
    */
   constructor({ sessionLimits, expireKeysMax, gate }: ReplayOptions = {}) {
-    this.applier = new Applier(NO_PROCESS, () => undefined, { sessionLimits, expireKeysMax });
+    const coldTier = scratchTier(tmpdir());
+    this.applier = new Applier(NO_PROCESS, () => undefined, { sessionLimits, expireKeysMax, coldTier });
     this.applier.gate = gate;
   }
 

@@ -30,7 +30,9 @@ export async function liveShards({ connections, signal }: Invocation): Promise<L
         if (leader === undefined)
           return new CommandFailure(EXIT.unreachable, 'no leader is known', 'see paxosctl status');
         const { cluster, chosen, usage, dataQuotaBytes, databases } = leader.status;
-        const roomBytes = Math.max(0, (dataQuotaBytes || Infinity) - usage.dataBytes);
+        // The quota in effect assumes keys like the present ones, and the restored ones may have longer values.
+        const volumeBytes = Math.min(usage.volumeQuotaBytes ?? 0, usage.configuredQuotaBytes || Infinity);
+        const roomBytes = Math.max(0, Math.max(dataQuotaBytes || Infinity, volumeBytes) - usage.dataBytes);
         return { shard, slots, cluster, chosen, roomBytes, databases };
       }),
     ),

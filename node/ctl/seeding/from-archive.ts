@@ -9,6 +9,9 @@ import { isEmpty } from '../archive/catalog.ts';
 import type { Destination } from '../archive/destination.ts';
 import { inOrder } from '../archive/in-order.ts';
 import type { ListedArchive } from '../archive/listed-archives.ts';
+import { RECORD_BYTES } from '../../src/kv/limits.ts';
+import { SINCE } from '../../src/paxos/cluster-version.ts';
+import { agreedVersionOf } from '../../src/storage/snapshot/format/snapshot.ts';
 import { archiveFor, type PastState, startsFor, stateAt } from '../archive/point-in-time.ts';
 import { readBackupHeader } from '../backup/backup-stream.ts';
 import { stepsOf } from '../offline/logged-steps.ts';
@@ -31,11 +34,16 @@ export async function copyFromArchive(
   const listed = await archiveFor(destination, { cluster }, warn, 'archive');
   const { archive, catalog } = listed;
   for (const backup of startsFor(catalog, {})) {
-    requireMemory(backup.bytes, memoryBytes);
     const header = await archive.readBackup(backup.name, (chunks) =>
       headerOf(chunks, archive.cluster, backup),
     );
     if (header === undefined) continue;
+    // Only the number of keys is known before the data is loaded.
+    const mayBeCold = (agreedVersionOf(header) ?? 0) >= SINCE.volumeQuota;
+    requireMemory(
+      Math.min(backup.bytes, mayBeCold ? header.store.keys * RECORD_BYTES : Infinity),
+      memoryBytes,
+    );
     const role = header.applier.replication?.role ?? 'primary';
     if (role !== 'primary' || (await becomesPrimaryAfter(backup, listed, show))) {
       const past = await stateAt(destination, { cluster }, warn, show);

@@ -102,7 +102,7 @@ async function findPrimary(connections: Connections, signal: AbortSignal): Promi
 function checkMemory({ usage }: ReplicaStatus, { memoryBytes, progress }: SeedTarget): void {
   // A primary can exceed its quota slightly. A replica of the same size can hold that too.
   if (memoryBytes >= usage.memoryLimitBytes) return;
-  requireMemory(usage.dataBytes, memoryBytes);
+  requireMemory(usage.neededBytes ?? usage.dataBytes, memoryBytes);
   if (memoryBudget({ memoryBytes }).dataBytes >= usage.safeQuotaBytes) return;
   progress.warn(
     `the replicas of the standby have ${bytesText(memoryBytes)} of memory, but those of the primary have ` +

@@ -14,13 +14,19 @@ import {
 const USAGE = object({
   /** The size of the data, as the quota counts it. */
   dataBytes: number,
+  /** The smallest safe quota under which the data fits. Release 0.6.0 omits it, and needs `dataBytes`. */
+  neededBytes: optional(number),
+  /** The values that this replica keeps on disk. */
+  coldBytes: optional(number),
   /**
-   * The largest data size since the newest snapshot, which the replica must hold when it restarts. After the
+   * The largest `neededBytes` since the newest snapshot, which the replica must hold when it restarts. After the
    * replica starts, this field may be absent until the next snapshot.
    */
   peakDataBytes: optional(number),
-  /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
+  /** The data size that the smallest member can hold in memory, or 0 until the cluster has agreed on it. */
   safeQuotaBytes: number,
+  /** The same for the smallest volume. It is 0 before cluster version 8, and in an exempt cluster. */
+  volumeQuotaBytes: optional(number),
   /** The setting `maxmemory` or the leader's `--data-quota`, or 0 if there is neither. */
   configuredQuotaBytes: number,
   /** False in an upgraded cluster that is exempt from the safe quota. */
@@ -66,7 +72,7 @@ export const MIGRATION_ADVICE =
 /** What to do about each cause of refused writes. */
 export const REFUSAL_ADVICE: Readonly<Record<RefusalCause, string>> = {
   quota:
-    'Delete keys, set an eviction policy, or raise the quota: maxmemory or --data-quota if one is set, and otherwise the memory limit of all replicas.',
+    'Delete keys, set an eviction policy for a cache, or raise the quota: maxmemory or --data-quota if one is set, and otherwise the volumes or the memory limit of all replicas.',
   disk: 'Enlarge the volume, remove other files from it, or delete keys. Writes then resume without a restart.',
   memory: 'Writes resume when the replica uses less memory. If this recurs, raise its memory limit.',
 };

@@ -8,6 +8,8 @@ import type { Links } from '../../src/link/links.ts';
 import { type MemoryBudget, memoryBudget } from '../../lib/memory/budget.ts';
 import { NO_PRESSURE } from '../../src/flow/guard/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
+import type { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
+import { MemoryRuns, tinyTier } from '../../src/kv/heap/cold/testing/memory-runs.ts';
 import {
   type Ballot,
   BALLOT_NONE,
@@ -50,6 +52,10 @@ const FAREWELL_MS = 2_000;
 const SAFE_QUOTA_FACTORS = [0.75, 1, 2, 4];
 /** With the smaller one, a replica near its quota frees its data before it loads the snapshot of a peer. */
 const COPIES_BYTES_CHOICES = [64, 2 ** 28];
+
+/** The memory in which a process keeps values. The rest goes to disk, whatever the quota is. */
+const HOT_BYTES_CHOICES = [0, 0, 2 ** 32];
+const RUN_REFUSAL_CHANCE = 0.02;
 
 export interface MachineOwner {
   readonly options: ClusterOptions;
@@ -215,6 +221,7 @@ export class Machine {
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
         standbyNewsMs: this.#owner.options.standbyNewsMs,
         memory,
+        coldTier: this.#chooseColdTier(random.fork('cold')),
         memoryPressure: NO_PRESSURE,
         makeLinks: (recovered) => this.#attach(process, recovered.replica),
       },
@@ -364,6 +371,14 @@ export class Machine {
       copiesBytes: random.pick(COPIES_BYTES_CHOICES),
       logCacheBytes: this.#owner.options.windowBytes,
     };
+  }
+
+  /** Runs vanish with their process. A full disk refuses them, but they take none of its space. */
+  #chooseColdTier(random: Random): ColdTier {
+    const runs = new MemoryRuns();
+    runs.admits = (bytes) =>
+      bytes <= this.disk.capacityBytes - this.disk.usedBytes && !random.chance(RUN_REFUSAL_CHANCE);
+    return tinyTier(random.pick(HOT_BYTES_CHOICES), runs);
   }
 
   /** What the replica reports in its hello. */

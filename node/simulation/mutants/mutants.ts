@@ -1,6 +1,7 @@
 /** All known-bad changes. A bug that the simulator missed is added here before it is fixed. */
 import { ANNOUNCED_VOTE_MUTANTS } from './announced-votes.ts';
 import { CLOCK_MUTANTS } from './clocks.ts';
+import { COLD_DATA_MUTANTS } from './cold-data.ts';
 import { CONSENSUS_MUTANTS } from './consensus.ts';
 import { DATABASE_MUTANTS } from './databases.ts';
 import { DISK_MUTANTS } from './disks.ts';
@@ -54,6 +55,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...VERSION_MUTANTS,
   ...GATEWAY_MUTANTS,
   ...POP_MUTANTS,
+  ...COLD_DATA_MUTANTS,
   ...STANDBY_MUTANTS,
   ...SHARD_MUTANTS,
   ...SHARDED_GATEWAY_MUTANTS,

@@ -37,6 +37,13 @@ export function declareGrowthRefusal(message: string): ErrorReply {
 
 /** Redis's text. The command was not executed. Commands that free memory are still allowed. */
 export const OUT_OF_MEMORY = declareGrowthRefusal("OOM command not allowed when used memory > 'maxmemory'.");
+/** The same, where the replicas keep values on disk. Clients match on the beginning. */
+export const VOLUME_FULL = declareGrowthRefusal(
+  `${OUT_OF_MEMORY.message} The data has reached the quota of the smallest volume: delete data, or enlarge the volumes`,
+);
+export const TOO_MANY_KEYS = declareGrowthRefusal(
+  `${OUT_OF_MEMORY.message} The keys have filled the memory of the replicas: delete keys, or give the replicas more memory`,
+);
 /** See `state/data-ceilings.ts`. The text begins like that of Redis, because some clients match on it. */
 export const OVER_CEILING = declareGrowthRefusal(
   `${OUT_OF_MEMORY.message} This request has changed nothing, because the replicas have no memory for the data that it adds: delete data, or give the replicas more memory`,

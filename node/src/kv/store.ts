@@ -10,6 +10,7 @@ import { ChangeFeed } from './database/changes/change-feed.ts';
 import { Databases } from './database/databases.ts';
 import { DeletionHistory } from './database/deletion-history.ts';
 import { Effects } from './database/changes/effects.ts';
+import { ColdMover } from './database/memory/cold-mover.ts';
 import { MemoryReclaimer } from './database/memory/memory-reclaimer.ts';
 import { Quota } from './database/quota.ts';
 import type { SharedParts } from './database/shared-parts.ts';
@@ -21,6 +22,7 @@ import { Admission } from './execution/admission.ts';
 import { AgreedCommands } from './execution/agreed-commands.ts';
 import { Executor } from './execution/executor.ts';
 import { ScriptRehearsal } from './execution/script-rehearsal.ts';
+import type { ColdTier } from './heap/cold/cold-tier.ts';
 import type { Keyspace } from './keyspace/keyspace.ts';
 import { VIEWS_OPEN_MAX } from './limits.ts';
 import { VersionedState } from './rules/selection.ts';
@@ -50,6 +52,7 @@ export class Store implements StoreScope {
   readonly admission: Admission;
   readonly executor: Executor;
   readonly reclaimer: MemoryReclaimer;
+  readonly mover: ColdMover | undefined;
   readonly databases: Databases;
   readonly expiry: ActiveExpiry;
   readonly evictor: Evictor;
@@ -63,9 +66,10 @@ export class Store implements StoreScope {
 
   /**
    * The limits affect how commands apply, so every replica of a cluster must have the same ones. The seed is
-   * random and differs between replicas: see `KeyIndex`.
+   * random and differs between replicas: see `KeyIndex`. Without a tier, all values stay in memory.
    */
-  constructor(sessionLimits: SessionLimits = SESSION_LIMITS, hashSeed = 0) {
+  constructor(sessionLimits: SessionLimits = SESSION_LIMITS, hashSeed = 0, tier?: ColdTier) {
+    this.mover = tier && new ColdMover(this, tier);
     this.#hashSeed = hashSeed;
     this.state = new VersionedState(sessionLimits);
     this.effects = new Effects(this.state, () => this.units.memoryBudgetBytes / 2);
@@ -75,7 +79,7 @@ export class Store implements StoreScope {
     this.expiry = new ActiveExpiry(this, this.databases);
     this.evictor = new Evictor(this);
     this.usage = new UsageTracker(this, hashSeed);
-    this.reclaimer = new MemoryReclaimer(this.state, this.databases, this.changes);
+    this.reclaimer = new MemoryReclaimer(this.state, this.databases, this.changes, this.mover);
     this.commands = new AgreedCommands(this.state);
     this.admission = new Admission(this.state, this.work, this.units, this.databases);
     this.executor = new Executor(this);
@@ -97,7 +101,7 @@ export class Store implements StoreScope {
 
   /** Creates an empty store with the same limits, into which a snapshot can be restored. */
   createEmpty(): Store {
-    return new Store(this.state.sessions.limits, this.#hashSeed);
+    return new Store(this.state.sessions.limits, this.#hashSeed, this.mover?.tier);
   }
 
   /**

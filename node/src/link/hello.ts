@@ -76,8 +76,10 @@ export interface Hello {
   readonly versionMax?: number | undefined;
   /** The largest memory budget of scripts that the sender can afford, in bytes. */
   readonly scriptMemory: number;
-  /** The largest data size that the sender can hold, in bytes. */
+  /** The largest data size that the sender can hold in memory, in bytes. */
   readonly dataMemory: number;
+  /** The largest data size that its disk can hold. Release 0.6.0 states none. */
+  readonly dataVolume?: number | undefined;
   /** Only in the reply to a probe: why the sender would refuse a link to the probing process. */
   readonly objection?: ObjectionKind | undefined;
   /** 64 random hexadecimal digits, new for each hello. Undefined if the sender has no cluster secret. */
@@ -114,6 +116,7 @@ export function encodeHello(hello: Hello): string {
     versionMax: hello.versionMax,
     scriptMemory: hello.scriptMemory,
     dataMemory: hello.dataMemory,
+    dataVolume: hello.dataVolume,
     addresses: hello.addresses,
     announces: hello.announces === true,
     objection: hello.objection,
@@ -151,6 +154,7 @@ export function parseHello(value: unknown): Hello {
     ...(fields['versionMax'] === undefined ? {} : { versionMax: count(fields['versionMax'], 'versionMax') }),
     scriptMemory: count(fields['scriptMemory'], 'scriptMemory'),
     dataMemory: count(fields['dataMemory'], 'dataMemory'),
+    ...(fields['dataVolume'] === undefined ? {} : { dataVolume: count(fields['dataVolume'], 'dataVolume') }),
     addresses: decodeAddresses(fields['addresses']),
     ...(fields['announces'] === true ? { announces: true } : {}),
     ...parseObjection(fields['objection']),

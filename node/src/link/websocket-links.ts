@@ -55,6 +55,7 @@ export interface Identity {
   /** See `Hello`. */
   readonly scriptMemory: number;
   readonly dataMemory: number;
+  readonly dataVolume?: number;
 }
 
 export interface Peer extends PeerTarget {

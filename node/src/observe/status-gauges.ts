@@ -100,8 +100,28 @@ const PLAIN: readonly (readonly [string, string, (status: ReplicaStatus) => numb
   ],
   [
     'paxoskv_data_safe_quota_bytes',
-    'Data size that the member with the least memory can hold; 0 until the cluster has agreed on it',
+    'Data size that the member with the least memory can hold in memory; 0 until the cluster has agreed on it',
     (status) => status.data.safeQuotaBytes,
+  ],
+  [
+    'paxoskv_data_volume_quota_bytes',
+    'Data size that the smallest volume can hold; 0 if none is in effect',
+    (status) => status.data.volumeQuotaBytes,
+  ],
+  [
+    'paxoskv_data_resident_bytes',
+    'Memory that the keys and values take in this replica',
+    (status) => status.data.residentBytes,
+  ],
+  [
+    'paxoskv_data_cold_bytes',
+    'Size of the values that this replica keeps on disk instead of in memory',
+    (status) => status.data.cold.liveBytes,
+  ],
+  [
+    'paxoskv_data_cold_file_bytes',
+    'Disk space that those values take, including gaps',
+    (status) => status.data.cold.fileBytes,
   ],
   [
     'paxoskv_growth_stopped_by_disk',
@@ -125,6 +145,7 @@ export class StatusGauges {
   readonly #search: SearchGauges;
   readonly #evicted: Counter;
   readonly #evictedKeys: Counter;
+  readonly #coldWait: Counter;
   readonly #tallies: TallyCounters;
   readonly #plain: readonly (readonly [Gauge, (status: ReplicaStatus) => number])[];
   readonly #keysByType: Gauge;
@@ -148,6 +169,11 @@ export class StatusGauges {
     this.#evictedKeys = new Counter({
       name: 'paxoskv_keys_evicted_total',
       help: 'Keys evicted by an eviction policy',
+      registers,
+    });
+    this.#coldWait = new Counter({
+      name: 'paxoskv_data_cold_wait_seconds_total',
+      help: 'Time for which the replica has waited for values on disk',
       registers,
     });
     this.#tallies = new TallyCounters(registry);
@@ -212,6 +238,8 @@ export class StatusGauges {
     this.#evicted.inc(status.sessions.evicted);
     this.#evictedKeys.reset();
     this.#evictedKeys.inc(status.evictedKeys);
+    this.#coldWait.reset();
+    this.#coldWait.inc(status.data.cold.waitedMs / 1000);
     this.#tallies.collect(status);
     const voters = status.members.filter((member) => member.voter).length;
     this.#members.set({ role: 'voter' }, voters);

@@ -27,6 +27,8 @@ export const SINCE = {
   importGuards: 8,
   /** The leader ends an exemption from the memory budget by itself. */
   lapsingExemptions: 8,
+  /** The leader proposes a volume quota, up to which the data may exceed the memory. */
+  volumeQuota: 8,
 } as const;
 
 /**

@@ -114,7 +114,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     forkGuard: base.forkGuard,
     differences: base.differences,
     peerQueries,
-    memoryUpdates: new MemoryUpdates({ self, memory, peerQueries, memoryAgreement }),
+    memoryUpdates: new MemoryUpdates({ self, memory, volume: options.volume, peerQueries, memoryAgreement }),
     versionUpgrade: base.versionUpgrade,
     quarantine: state.quarantine,
     drain: membership.drain,

@@ -3,6 +3,7 @@
  * a callback in the turn in which it becomes known, so a server can combine the replies for one connection
  * into one socket write.
  */
+import type { ColdFigures } from '../kv/heap/cold/cold-tier.ts';
 import type { Admission } from '../flow/fair-queue.ts';
 import type { Divergence } from '../../lib/admin-api/divergence.ts';
 import type { Halt } from '../../lib/admin-api/halt.ts';
@@ -368,8 +369,15 @@ export interface DataStatus {
   readonly quotaBytes: number;
   /** The quota of `maxmemory` or `--data-quota`, or 0 if there is none. */
   readonly configuredQuotaBytes: number;
-  /** The data size that the smallest member can hold, or 0 until the cluster has agreed on it. */
+  /** The data size that the smallest member can hold in memory, or 0 until the cluster has agreed on it. */
   readonly safeQuotaBytes: number;
+  /** The same for the smallest volume. It is 0 before cluster version 8, and in an exempt cluster. */
+  readonly volumeQuotaBytes: number;
+  /** See `Quota.neededBytes`. */
+  readonly neededBytes: number;
+  /** The memory that the data takes in this replica, and the values that it keeps on disk. */
+  readonly residentBytes: number;
+  readonly cold: Readonly<ColdFigures>;
   /** False while the cluster is exempt from the safe quota, as after an upgrade. */
   readonly isBudgetEnforced: boolean;
   /** The values of the settings that the operator manages. */

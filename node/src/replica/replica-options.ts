@@ -17,6 +17,7 @@ import type { Snapshots } from '../storage/snapshot/snapshots.ts';
 import type { LogGrowth } from '../storage/snapshot/taker.ts';
 import type { Applier } from './apply/applier.ts';
 import type { LargeScripts } from './members/large-scripts.ts';
+import type { Volume } from './members/memory-updates.ts';
 import type { MemoryFigures } from './members/memory-agreement.ts';
 import type { ApplyFailure } from './apply/apply-failure.ts';
 import type { ReadFailed } from './apply/read-guard.ts';
@@ -80,6 +81,8 @@ export interface ReplicaOptions extends ProposalOptions {
   readonly storeListener?: StoreListener | undefined;
   /** The shares change in place when the container is resized. */
   readonly memory: MemoryBudget;
+  /** Without one, the data must fit in memory. It changes in place when the volume is expanded. */
+  readonly volume?: Volume | undefined;
   /** See `MemoryAgreementOptions`. */
   readonly sharedCeiling?: MemoryFigures | undefined;
   readonly memoryPressure: MemoryPressure;

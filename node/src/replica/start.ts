@@ -14,7 +14,7 @@ import { WriteAheadLog } from '../storage/write-ahead-log.ts';
 import type { WalOptions, Recovered } from '../storage/write-ahead-log.ts';
 import { snapshotName } from '../storage/snapshot/file-name.ts';
 import { Snapshots } from '../storage/snapshot/snapshots.ts';
-import { Applier } from './apply/applier.ts';
+import { Applier, type ApplierOptions } from './apply/applier.ts';
 import type { ApplyFailure, ApplyGate } from './apply/apply-failure.ts';
 import { LargeScripts, type LargeScriptsOptions } from './members/large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
@@ -60,6 +60,8 @@ export type StartOptions = Omit<
   readonly expireKeysMax?: number;
   /** See `ApplierOptions`. */
   readonly hashSeed?: number;
+  /** See `ApplierOptions`. */
+  readonly coldTier?: ApplierOptions['coldTier'];
   /** Gets the last slot that the log holds, and returns the gate for applying it. */
   readonly makeGate?: (through: Slot) => ApplyGate;
   readonly onProgress?: (step: LoadStep) => void;

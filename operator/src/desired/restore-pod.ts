@@ -32,7 +32,7 @@ if [ -e replica ]; then
   exit 1
 fi
 rm -rf next.unfinished
-paxosctl ${command} --dir=next.unfinished "$@"
+TMPDIR=. paxosctl ${command} --dir=next.unfinished "$@"
 rm -rf next
 mv next.unfinished next
 sync .
@@ -101,7 +101,7 @@ function fillingPod(
     workingDir: `/${DATA_VOLUME}`,
     command: ['sh', '-c', script(command), command],
     args: givenOptions({ ...options, address: podHost(podName(name, 0), name, namespace) }),
-    // A restore holds all data in memory, and a seed checks that the data fits into this limit.
+    // A restore holds the data as a replica does, and a seed checks that the data fits into this limit.
     resources: input.spec.resources,
   };
   const mounts = [claimMount(DATA_VOLUME, claimName(name, 0), false)];

@@ -29,7 +29,14 @@ export interface LimitedReplica {
   readonly addresses: Addresses;
   readonly group: MemoryCgroup;
   readonly child: WatchedReplica;
+  readonly command: readonly string[];
   peakBytes: number;
+}
+
+interface Sizes {
+  readonly reservedBytes?: number | undefined;
+  /** By default, the data must fit in memory. */
+  readonly volumeBytes?: number;
 }
 
 export class LimitedCluster {
@@ -41,7 +48,11 @@ export class LimitedCluster {
   }, SAMPLE_MS);
 
   /** The caller must call `end`, also if this throws. */
-  async start(program: string, limitBytes: number, reservedBytes?: number): Promise<void> {
+  async start(
+    program: string,
+    limitBytes: number,
+    { reservedBytes, volumeBytes = 0 }: Sizes = {},
+  ): Promise<void> {
     const portBase = await freePortBase(REPLICAS);
     const all = Array.from({ length: REPLICAS }, (_, index) => addressesOf(portBase, index));
     for (const [index, addresses] of all.entries()) {
@@ -53,11 +64,18 @@ export class LimitedCluster {
         ...replicaArguments(path.join(this.#directory, String(index)), addresses),
         `--peers=${all.map(({ host, peerPort }) => `${host}:${peerPort}`).join(',')}`,
         '--log-format=json',
+        `--volume-size=${volumeBytes}`,
       ]);
       const child = new WatchedReplica();
       child.start([LAUNCHER, ...command]);
-      this.replicas.push({ addresses, group, child, peakBytes: 0 });
+      this.replicas.push({ addresses, group, child, command: [LAUNCHER, ...command], peakBytes: 0 });
     }
+  }
+
+  /** The replica must have ended. */
+  restart(index: number): void {
+    const replica = this.replicas[index];
+    replica?.child.start(replica.command);
   }
 
   /** Throws if a replica has exited. */

@@ -4,12 +4,13 @@
  * its first change, and deleted records stay until the view is closed.
  */
 import assert from 'node:assert/strict';
-import { isLongLeaf, LongEntry, type StoredEntry } from '../pages/long-entry.ts';
+import { isLongLeaf, LongEntry, type PageSource, type StoredEntry } from '../pages/long-entry.ts';
 import { childPages } from '../pages/page-layout.ts';
 import { Pages } from '../pages/pages.ts';
 import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
 import type { OrderReader } from '../heap/id-order.ts';
 import { imageOf, type RecordImage } from '../heap/key-record.ts';
+import type { RecordHeap } from '../heap/record-heap.ts';
 import { UNMETERED } from '../metering/element-meter.ts';
 import type { Records } from './records.ts';
 import type { StoredIndex } from '../keyspace/index-storage.ts';
@@ -52,6 +53,7 @@ export class DatabaseView {
   readonly #storage: ViewedStorage;
   readonly #records: Records;
   readonly #reader: OrderReader;
+  readonly #pages: PageSource;
   /** Maps the id of each record that has changed since to the id of its copy. */
   readonly #copies: (Map<number, number> | undefined)[] = Array.from({ length: COPY_SHARDS });
   /** The ids that were read ahead. The next two fields count how many there are and how many are consumed. */
@@ -71,6 +73,8 @@ export class DatabaseView {
     this.#records = records;
     this.#reader = records.openKeyOrder('');
     storage.openViews.push(this);
+    records.openViews += 1;
+    this.#pages = scannedPages(records.heap);
   }
 
   /** The records that the view reads. After a flush, only the view keeps them in memory. */
@@ -87,7 +91,9 @@ export class DatabaseView {
     }
     const { heap } = this.#records;
     const copy = heap.modifyRevisionOf(id) > this.revision ? this.#copiesOf(id).get(id) : undefined;
+    heap.isScanning = true;
     const image = imageOf(heap.read(copy ?? id));
+    heap.isScanning = false;
     assert(
       image.modifyRevision <= this.revision,
       'view-keeps: a record changes only after open views have a copy',
@@ -130,10 +136,9 @@ export class DatabaseView {
    * entry comes alone and without a prefix. Each sequence can be read only once.
    */
   *entriesOf({ page, height }: SequenceRoot): Generator<StoredEntry> {
-    const { heap } = this.#records;
     // The leaf of a long entry never changes, so it has no copy and stays until the view is closed.
-    if (height === 0 && !this.#copiesOf(page).has(page) && isLongLeaf(heap, page)) {
-      yield new LongEntry(heap, page, UNMETERED);
+    if (height === 0 && !this.#copiesOf(page).has(page) && isLongLeaf(this.#pages, page)) {
+      yield new LongEntry(this.#pages, page, UNMETERED);
       return;
     }
     const bytes = this.#takePage(page);
@@ -159,7 +164,10 @@ export class DatabaseView {
   #takePage(page: number): string {
     const copies = this.#copiesOf(page);
     const copy = copies.get(page);
-    const bytes = this.#records.heap.valueOf(copy ?? page);
+    const pages = this.#pages;
+    const bytes = pages
+      .locatePart(copy ?? page, 0, this.#records.heap.valueBytesOf(copy ?? page))
+      .latin1Slice(pages.start, pages.end);
     if (copy !== undefined) {
       copies.delete(page);
       this.#records.heap.remove(copy);
@@ -176,7 +184,7 @@ export class DatabaseView {
 
   /** Whether the page has not changed since the view was opened. */
   showsPage(records: Records, page: number): boolean {
-    return records === this.#records && records.heap.modifyRevisionOf(page) <= this.revision;
+    return records === this.#records && records.heap.isUnchangedSince(page, this.revision);
   }
 
   /** Frees up to `copiesMax` copies of a closed view. Returns whether more remain. */
@@ -200,6 +208,7 @@ export class DatabaseView {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#reader.close();
+    this.#records.openViews -= 1;
     const { openViews, closedViews } = this.#storage;
     openViews.splice(openViews.indexOf(this), 1);
     closedViews.push(this);
@@ -208,6 +217,23 @@ export class DatabaseView {
   #copiesOf(id: number): Map<number, number> {
     return (this.#copies[id & (COPY_SHARDS - 1)] ??= new Map());
   }
+}
+
+/** Reading through the result keeps no page in memory. */
+function scannedPages(heap: RecordHeap): PageSource {
+  const pages = {
+    start: 0,
+    end: 0,
+    locatePart(page: number, from: number, to: number): Buffer {
+      heap.isScanning = true;
+      const bytes = heap.locatePart(page, from, to);
+      heap.isScanning = false;
+      pages.start = heap.start;
+      pages.end = heap.end;
+      return bytes;
+    },
+  };
+  return pages;
 }
 
 function refuseChange(): never {

@@ -15,6 +15,7 @@ import type { AtomicUnits } from './rollback/atomic-units.ts';
 import type { UndoJournal } from './rollback/undo-journal.ts';
 import type { SharedParts } from './shared-parts.ts';
 import { RecordTotals } from './records.ts';
+import { residentBytesOf } from './resident-size.ts';
 import { dataBytes, DatabaseStorage } from './storage.ts';
 
 export interface NumberedDatabase {
@@ -81,6 +82,11 @@ export class Databases implements DatabaseDirectory {
   get usedBytes(): number {
     const { keys, contentBytes, cursorBytes } = this.#totals;
     return dataBytes(keys, contentBytes, cursorBytes, this.#owner.state.rules);
+  }
+
+  /** See `resident-size.ts`. */
+  get residentBytes(): number {
+    return residentBytesOf(this.#totals);
   }
 
   /** The memory of the cursors of all search indexes. */

@@ -1,19 +1,21 @@
 /** Measures the data, and decides whether it may grow under the bounds that the cluster has agreed on. */
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
-import { OUT_OF_MEMORY } from '../error-replies.ts';
+import { OUT_OF_MEMORY, TOO_MANY_KEYS, VOLUME_FULL } from '../error-replies.ts';
 import type { Ceiling } from '../keyspace/data-rules.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { ceilingBytes } from '../state/data-ceilings.ts';
 import type { DefinitionKind } from '../state/definitions.ts';
-import { databaseQuotaBytes, evictionSettingsOf } from '../state/eviction-settings.ts';
-import { effectiveQuotaBytes, enforcedSafeBytes } from '../state/safe-quota.ts';
+import { databaseQuotaBytes, evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
+import { configuredQuotaBytes, enforcedSafeBytes, loggedSafeQuota } from '../state/safe-quota.ts';
 import { estimateEvictableBytes, evictableKeys, expiringBytes } from './evictable-keys.ts';
+import { residentBytesOf } from './resident-size.ts';
 import type { DatabaseStorage } from './storage.ts';
 
 interface QuotaOwner {
   readonly state: ClusterState;
   readonly databases: {
     readonly usedBytes: number;
+    readonly residentBytes: number;
     readonly all: readonly { readonly storage: DatabaseStorage }[];
     find(index: number): { readonly storage: DatabaseStorage } | undefined;
   };
@@ -28,6 +30,12 @@ const MEASURED_KEYS_MAX = 1_024;
  */
 const ASSURED_DEFINITIONS_BYTES = 512 * 1024;
 
+/** Keys may take this share of the safe quota. The rest is for the values in use, and for the cache of the others. */
+const RESIDENT_SHARE = 3 / 4;
+
+/** No ceiling lets the data exceed the volume quota by more. */
+const VOLUME_OVERSHOOT = 5 / 4;
+
 export class Quota {
   readonly #state: ClusterState;
   readonly #owner: QuotaOwner;
@@ -37,20 +45,80 @@ export class Quota {
     this.#owner = owner;
   }
 
-  /** An estimate of the memory that the data takes. It is the same on every replica. */
+  /** The data size, which is an estimate of the memory that all data would take. It is the same on every replica. */
   get usedBytes(): number {
     return this.#owner.databases.usedBytes + this.#state.definitions.bytes;
   }
 
+  /** The smallest safe quota under which the data would fit. */
+  get neededBytes(): number {
+    if (this.usedBytes > (loggedSafeQuota(this.#state)?.volumeBytes ?? 0) * VOLUME_OVERSHOOT)
+      return this.usedBytes;
+    const { definitions } = this.#state;
+    return Math.min(this.usedBytes, Math.ceil((definitions.bytes + this.#residentBytes()) / RESIDENT_SHARE));
+  }
+
+  /**
+   * The data size that every member can hold, or infinity if none is enforced. It lies between the safe quota
+   * and the volume quota, at the size at which keys like the present ones would fill their share of the memory.
+   */
+  get capacityBytes(): number {
+    const safe = loggedSafeQuota(this.#state);
+    if (safe?.isEnforced !== true) return Infinity;
+    if (safe.volumeBytes <= safe.bytes) return safe.bytes;
+    const { definitions } = this.#state;
+    const keysBytes = this.#owner.databases.usedBytes;
+    if (keysBytes === 0) return evictionSettingsOf(definitions).mayEvict ? safe.bytes : safe.volumeBytes;
+    const growth = (RESIDENT_SHARE * safe.bytes - definitions.bytes) / this.#residentBytes();
+    return Math.max(
+      safe.bytes,
+      Math.min(safe.volumeBytes, definitions.bytes + Math.floor(growth * keysBytes)),
+    );
+  }
+
+  /** The data size at this share of the capacity, if only the databases that evict grow or shrink. */
+  cacheLimitBytes(share: number): number {
+    const safe = loggedSafeQuota(this.#state);
+    if (safe?.isEnforced !== true) return Infinity;
+    const roomBytes =
+      share * RESIDENT_SHARE * safe.bytes - this.#state.definitions.bytes - this.#residentBytes();
+    return Math.floor(
+      Math.max(share * safe.bytes, Math.min(share * safe.volumeBytes, this.usedBytes + roomBytes)),
+    );
+  }
+
+  /** A database that evicts counts with all its data, so that a cache stays in memory. */
+  #residentBytes(): number {
+    let bytes = this.#owner.databases.residentBytes;
+    for (const { storage } of this.#evictingDatabases())
+      if (evictionPolicyOf(this.#state.definitions, storage.index) !== 'noeviction')
+        bytes += storage.usedBytes - residentBytesOf(storage.records);
+    return bytes;
+  }
+
+  /** The quota in effect, which is the lower of the configured one and the capacity. 0 means none. */
+  get bytes(): number {
+    const bytes = Math.min(configuredQuotaBytes(this.#state) || Infinity, this.capacityBytes);
+    return bytes === Infinity ? 0 : bytes;
+  }
+
   /**
    * How much the data may grow before it reaches the quota, or undefined if there is no quota. Data that can
-   * be evicted afterwards counts as room, as far as the safe quota allows both to be in memory.
+   * be evicted afterwards counts as room, as far as the members can hold both.
    */
   get roomBytes(): number | undefined {
-    const quotaBytes = effectiveQuotaBytes(this.#state);
-    if (quotaBytes === 0) return undefined;
-    const limitBytes = Math.min(quotaBytes + this.evictableBytes, enforcedSafeBytes(this.#state));
-    return Math.max(0, limitBytes - this.usedBytes);
+    return this.#roomUnder(this.capacityBytes);
+  }
+
+  /** The part of `roomBytes` that is in memory, and so can also hold the old values of a transaction. */
+  get memoryRoomBytes(): number | undefined {
+    return this.#roomUnder(enforcedSafeBytes(this.#state));
+  }
+
+  #roomUnder(bytesMax: number): number | undefined {
+    const configuredBytes = configuredQuotaBytes(this.#state) || Infinity;
+    const limitBytes = Math.min(configuredBytes + this.evictableBytes, bytesMax);
+    return limitBytes === Infinity ? undefined : Math.max(0, limitBytes - this.usedBytes);
   }
 
   /** Whether any database has a key that its policy may evict. */
@@ -79,7 +147,7 @@ export class Quota {
     const ownBytes = databaseQuotaBytes(this.#state.definitions, storage.index);
     return Math.min(
       ownBytes === 0 ? Infinity : ownBytes - storage.usedBytes + this.#measureEvictable([{ storage }]),
-      (effectiveQuotaBytes(this.#state) || Infinity) - this.keptBytes,
+      (this.bytes || Infinity) - this.keptBytes,
     );
   }
 
@@ -98,7 +166,7 @@ export class Quota {
 
   /** How much the data may grow before it reaches a ceiling. */
   roomBelow(ceiling: Ceiling): number {
-    return Math.max(0, ceilingBytes(this.#state, ceiling) - this.usedBytes);
+    return Math.max(0, ceilingBytes(this.#state, this.capacityBytes, ceiling) - this.usedBytes);
   }
 
   /**
@@ -108,7 +176,7 @@ export class Quota {
    */
   exceedsCeiling(ceiling: Ceiling, addedBytes: number): boolean {
     if (addedBytes <= 0) return false;
-    const bytesMax = ceilingBytes(this.#state, ceiling);
+    const bytesMax = ceilingBytes(this.#state, this.capacityBytes, ceiling);
     const { usedBytes } = this;
     return usedBytes > bytesMax && (usedBytes - addedBytes > bytesMax || this.keptBytes > bytesMax);
   }
@@ -123,7 +191,7 @@ export class Quota {
 
   /** Whether `refusal` also applies to moves. Each adds little, but nothing else bounds their number. */
   get refusesMoves(): boolean {
-    return this.usedBytes > enforcedSafeBytes(this.#state) * (1 + this.#state.rules.movesMarginShare);
+    return this.usedBytes > this.capacityBytes * (1 + this.#state.rules.movesMarginShare);
   }
 
   /**
@@ -133,8 +201,15 @@ export class Quota {
   get refusal(): ErrorReply | undefined {
     const { rules, growth } = this.#state;
     if (growth.diskFull) return rules.diskFull;
-    const quotaBytes = effectiveQuotaBytes(this.#state);
-    return quotaBytes !== 0 && this.usedBytes > quotaBytes && !this.canEvict ? OUT_OF_MEMORY : undefined;
+    const { usedBytes } = this;
+    const configuredBytes = configuredQuotaBytes(this.#state) || Infinity;
+    const safeBytes = enforcedSafeBytes(this.#state);
+    if (usedBytes <= Math.min(configuredBytes, safeBytes) || usedBytes <= this.bytes || this.canEvict)
+      return undefined;
+    const volumeBytes = loggedSafeQuota(this.#state)?.volumeBytes ?? 0;
+    if (usedBytes > configuredBytes || volumeBytes <= safeBytes) return OUT_OF_MEMORY;
+    if (usedBytes > volumeBytes) return VOLUME_FULL;
+    return evictionSettingsOf(this.#state.definitions).mayEvict ? OUT_OF_MEMORY : TOO_MANY_KEYS;
   }
 
   /** Includes all databases that have keys to evict, in an order that may differ between replicas. */

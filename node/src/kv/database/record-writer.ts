@@ -243,6 +243,8 @@ export class RecordWriter {
       records.retire();
     });
     storage.replaceRecords();
+    const replacement = storage.records;
+    storage.journal?.onUndo(() => replacement.retire());
     this.#changes.sink?.cleared(revision, storage.index);
   }
 

@@ -6,13 +6,14 @@ import assert from 'node:assert/strict';
 import {
   type Contents,
   contentsOfValue,
+  elementPlaces,
   encodedBytes,
   valueOfContents,
   writePlaces,
 } from '../pages/collection-value.ts';
 import { hashExpiries } from '../collections/named/hash-expiries.ts';
 import { PageHistory } from '../pages/page-history.ts';
-import { childPages } from '../pages/page-layout.ts';
+import { CHILD_BYTES, childPages } from '../pages/page-layout.ts';
 import { Pages } from '../pages/pages.ts';
 import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
 import { RecentContents } from '../collections/recent-contents.ts';
@@ -20,10 +21,11 @@ import { ExpiryHeap } from '../heap/expiry-heap.ts';
 import { IdOrder, type OrderReader } from '../heap/id-order.ts';
 import { KeyIndex } from '../heap/key-index.ts';
 import type { KeyRecord, LocatedRecord, RecordHead, RecordImage } from '../heap/key-record.ts';
-import { RecordHeap } from '../heap/record-heap.ts';
+import { type ColdHost, RecordHeap } from '../heap/record-heap.ts';
 import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
 import type { UsageMarks } from '../heap/usage-marks.ts';
 import type { StoredType, ValueType } from '../heap/value-type.ts';
+import { headBytesOf } from './resident-size.ts';
 import { SlotCounts } from './slot-counts.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
@@ -35,17 +37,26 @@ import { cursorMemory, indexMemory } from './index-memory.ts';
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
 
+/** The value of a collection in sequences is hardly ever longer. */
+const PLACES_BYTES_MAX = 128;
+/** A collection with more leaves than this is not written together with its key. */
+const FIRST_PAGES_MAX = 16;
+
 /** The sizes of several `Records` together. */
 export class RecordTotals {
   keys = 0;
   contentBytes = 0;
+  headBytes = 0;
   cursorBytes = 0;
   searchIndexes = 0;
 }
 
 export class Records {
-  readonly heap = new RecordHeap();
-  readonly pageHistory = new PageHistory(this.heap);
+  readonly heap: RecordHeap;
+  readonly pageHistory: PageHistory;
+  /** The number of views that read these records. */
+  openViews = 0;
+  isRetired = false;
   /** Opens a sequence for reading. */
   readonly readSequence = (root?: SequenceRoot): Sequence =>
     new Sequence(this.#readPages, refuseChange, root);
@@ -54,7 +65,7 @@ export class Records {
     new StringPieces(this.readSequence(root), length);
   readonly stringVersions = new StringVersions(this.readPieces);
   /** The records in key order. */
-  readonly byKey = new IdOrder<string>(new KeyPlaces(this.heap), (id) => this.#free(id));
+  readonly byKey: IdOrder<string>;
   /**
    * The records in creation order, for `SCAN` and `RANDOMKEY`.
    *
@@ -63,20 +74,21 @@ export class Records {
    * being created, because they are added above it. It returns every key that exists throughout, because an
    * overwrite keeps the number.
    */
-  readonly byCreation = new IdOrder<number>(new CreationPlaces(this.heap), () => undefined);
+  readonly byCreation: IdOrder<number>;
   /** Defined while the eviction policy of the database is LRU or LFU. */
   usage: UsageMarks | undefined;
   readonly #index: KeyIndex;
-  readonly #readPages = new Pages(this.heap, refuseChange, refuseChange, this.pageHistory);
+  readonly #readPages: Pages;
   /** The keys that have an expiry time. */
-  readonly #expiry = new ExpiryHeap(this.heap);
+  readonly #expiry: ExpiryHeap;
   /**
    * The hashes in which only fields have an expiry time. The volatile eviction policies must not find them.
    */
-  readonly #fieldExpiry = new ExpiryHeap(this.heap);
+  readonly #fieldExpiry: ExpiryHeap;
   #slotCounts: SlotCounts | undefined;
   #searchIndexes: readonly StoredIndex[] = [];
   #contentBytes = 0;
+  #headBytes = 0;
   #cursorBytes = 0;
   #totals = new RecordTotals();
   /** The highest creation sequence number so far, and its value when the newest reader was opened. */
@@ -95,8 +107,15 @@ export class Records {
   readonly #retained = new Map<number, boolean>();
 
   /** The seed of the hash table is not part of the state. */
-  constructor(hashSeed: number) {
-    this.#index = new KeyIndex(this.heap, hashSeed);
+  constructor(hashSeed: number, host?: ColdHost) {
+    const heap = (this.heap = new RecordHeap(host));
+    this.pageHistory = new PageHistory(heap);
+    this.byKey = new IdOrder<string>(new KeyPlaces(heap), (id) => this.#free(id));
+    this.byCreation = new IdOrder<number>(new CreationPlaces(heap), () => undefined);
+    this.#index = new KeyIndex(heap, hashSeed);
+    this.#readPages = new Pages(heap, refuseChange, refuseChange, this.pageHistory);
+    this.#expiry = new ExpiryHeap(heap);
+    this.#fieldExpiry = new ExpiryHeap(heap);
   }
 
   get size(): number {
@@ -166,6 +185,11 @@ export class Records {
     return this.#contentBytes;
   }
 
+  /** See `headBytesOf`. */
+  get headBytes(): number {
+    return this.#headBytes;
+  }
+
   /** The part of `contentBytes` that the cursors of search indexes take. */
   get cursorBytes(): number {
     return this.#cursorBytes;
@@ -203,18 +227,30 @@ export class Records {
   countIn(totals: RecordTotals): void {
     this.#totals.keys -= this.size;
     this.#totals.contentBytes -= this.#contentBytes;
+    this.#totals.headBytes -= this.#headBytes;
     this.#totals.cursorBytes -= this.#cursorBytes;
     this.#totals.searchIndexes -= this.#searchIndexes.length;
     this.#totals = totals;
     totals.searchIndexes += this.#searchIndexes.length;
     totals.keys += this.size;
     totals.contentBytes += this.#contentBytes;
+    totals.headBytes += this.#headBytes;
     totals.cursorBytes += this.#cursorBytes;
   }
 
   #grow(bytes: number): void {
     this.#contentBytes += bytes;
     this.#totals.contentBytes += bytes;
+  }
+
+  #growHeads(bytes: number): void {
+    this.#headBytes += bytes;
+    this.#totals.headBytes += bytes;
+  }
+
+  #resizeValue(fromBytes: number, toBytes: number): void {
+    this.#grow(toBytes - fromBytes);
+    this.#growHeads(headBytesOf(0, toBytes, 0) - headBytesOf(0, fromBytes, 0));
   }
 
   /** Returns −1 if there is no such key. */
@@ -252,12 +288,30 @@ export class Records {
     return contents;
   }
 
+  /**
+   * Returns the pages of a small collection in sequences, without reading the disk. The record may be a copy,
+   * whose pages are gone, so the result is only a hint.
+   */
+  firstPagesOf(id: number): number[] {
+    const { heap } = this;
+    if (heap.typeOf(id) === 'string' || heap.valueBytesOf(id) > PLACES_BYTES_MAX) return [];
+    heap.isScanning = true;
+    const pages = (elementPlaces(heap.valueOf(id))?.roots ?? []).flatMap(({ page, height }) => {
+      if (height !== 1 || !heap.isLeaving(page) || !heap.isPage(page)) return [page];
+      const isSmall = heap.valueBytesOf(page) <= FIRST_PAGES_MAX * CHILD_BYTES;
+      return isSmall ? [page, ...childPages(heap.valueOf(page))] : [page];
+    });
+    heap.isScanning = false;
+    return pages.filter((page) => page >= 0 && page < heap.idLimit);
+  }
+
   /** Like `setValue`, for a collection. The value of a large one is rewritten in place. */
   setContents(id: number, contents: Contents): void {
     const { heap } = this;
     if (typeof contents === 'string' || encodedBytes(contents) !== heap.valueBytesOf(id)) {
       this.setValue(id, valueOfContents(contents));
     } else {
+      heap.makeWritable(id);
       const ownAt = writePlaces(heap.locateWords(id), heap.start, contents);
       if (ownAt < heap.end) heap.locate(id).latin1Write(contents.own, ownAt, heap.end - ownAt);
     }
@@ -279,10 +333,19 @@ export class Records {
     return this.#index.tidy() || this.byKey.tidy() || this.byCreation.tidy() || this.heap.tidy();
   }
 
-  /** Called when these records have been replaced, so that watches and reads do not keep them in memory. */
+  /** Called when these records have been replaced, so that watches and reads do not keep them for ever. */
   retire(): void {
     this.stringVersions.close();
     this.pageHistory.retire(this.#contentBytes);
+    if (this.isRetired) return;
+    this.isRetired = true;
+    const { runs } = this.heap;
+    if (runs === undefined || (runs.isEmpty && this.openViews === 0)) return;
+    runs.tier.removeLater(() => {
+      const isUnread = this.openViews === 0 && !this.pageHistory.hasReaders;
+      if (isUnread) runs.removeAll();
+      return isUnread;
+    });
   }
 
   /** See `KeyIndex.reserve`. */
@@ -332,6 +395,7 @@ export class Records {
     this.#slotCounts?.note(key, createSequence, 1);
     this.#totals.keys += 1;
     this.#grow(key.length + valueBytes);
+    this.#growHeads(headBytesOf(key.length, valueBytes, expiresAtMs));
     if (expiresAtMs !== 0) this.#expiry.place(id, expiresAtMs);
     this.usage?.noteCreated(id);
     return id;
@@ -360,7 +424,7 @@ export class Records {
       const [page, height] = last;
       if (height > 0)
         for (const child of childPages(this.heap.valueOf(page))) this.#abandoned.push([child, height - 1]);
-      if (viewRevision !== undefined && this.heap.modifyRevisionOf(page) <= viewRevision) {
+      if (viewRevision !== undefined && this.heap.isUnchangedSince(page, viewRevision)) {
         this.#abandonedInViews.push(page);
         continue;
       }
@@ -372,7 +436,9 @@ export class Records {
   remove(id: number, key: string): void {
     this.#recent.delete(id);
     this.#count(this.heap.typeOf(id), -1);
-    const bytes = key.length + this.heap.valueBytesOf(id);
+    const valueBytes = this.heap.valueBytesOf(id);
+    const bytes = key.length + valueBytes;
+    this.#growHeads(-headBytesOf(key.length, valueBytes, this.heap.expiresAtMsOf(id)));
     this.#totals.keys -= 1;
     this.#grow(-bytes);
     this.pageHistory.keepIfPinned(id);
@@ -414,12 +480,13 @@ export class Records {
 
   setValue(id: number, value: string): void {
     this.#recent.delete(id);
-    this.#grow(value.length - this.heap.valueBytesOf(id));
+    this.#resizeValue(this.heap.valueBytesOf(id), value.length);
     this.heap.setValue(id, value);
   }
 
   append(id: number, tail: string): void {
-    this.#grow(tail.length);
+    const bytes = this.heap.valueBytesOf(id);
+    this.#resizeValue(bytes, bytes + tail.length);
     this.heap.append(id, tail);
   }
 
@@ -427,7 +494,9 @@ export class Records {
    * An expiry time of 0 means none. `fieldsFromMs` is the earliest expiry time among the fields of a hash.
    */
   setExpiry(id: number, expiresAtMs: number, fieldsFromMs: number): void {
-    const before = this.#expiryOf(this.heap.expiresAtMsOf(id));
+    const beforeMs = this.heap.expiresAtMsOf(id);
+    this.#growHeads(headBytesOf(0, 0, expiresAtMs) - headBytesOf(0, 0, beforeMs));
+    const before = this.#expiryOf(beforeMs);
     if (before !== this.#expiryOf(expiresAtMs)) before.remove(id);
     this.heap.setExpiresAtMs(id, expiresAtMs);
     this.#noteDue(id, expiresAtMs, fieldsFromMs);

@@ -3,6 +3,7 @@ import type { WorkMeter } from '../metering/work-meter.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
 import type { Effects } from './changes/effects.ts';
 import type { DeletionHistory } from './deletion-history.ts';
+import type { ColdHost } from '../heap/record-heap.ts';
 import type { IndexUpdater } from '../keyspace/index-storage.ts';
 
 /** The parts of a store that a database uses but does not own. */
@@ -11,6 +12,8 @@ export interface SharedParts {
   readonly work: WorkMeter;
   /** See `Databases`. */
   readonly databases: { readonly cursorBytes: number };
+  /** Undefined if all values stay in memory. */
+  readonly mover: ColdHost | undefined;
   readonly effects: Effects;
   readonly changes: ChangeFeed;
   readonly deletions: DeletionHistory;

@@ -43,18 +43,23 @@ export class DatabaseStorage {
   readonly #state: ClusterState;
   readonly #deletions: DeletionHistory;
   readonly #totals: RecordTotals;
-  readonly #hashSeed: number;
+  readonly #createRecords: () => Records;
   #records: Records;
   #pages: Pages;
   #journal: UndoJournal | undefined;
 
-  constructor({ state, deletions }: SharedParts, index: number, totals: RecordTotals, hashSeed: number) {
+  constructor(
+    { state, deletions, mover }: SharedParts,
+    index: number,
+    totals: RecordTotals,
+    hashSeed: number,
+  ) {
     this.#totals = totals;
     this.index = index;
     this.#deletions = deletions;
     this.#state = state;
-    this.#hashSeed = hashSeed;
-    this.#records = new Records(hashSeed);
+    this.#createRecords = () => new Records(hashSeed, mover);
+    this.#records = this.#createRecords();
     this.#records.countIn(totals);
     this.#pages = this.#pagesOf(this.#records);
   }
@@ -85,7 +90,7 @@ export class DatabaseStorage {
   }
 
   /** Open views continue to read the previous records. */
-  replaceRecords(records = new Records(this.#hashSeed)): void {
+  replaceRecords(records = this.#createRecords()): void {
     this.#journal?.countFreed(this.#records.contentBytes + this.#records.size * RECORD_BYTES);
     this.#records.countIn(new RecordTotals());
     records.countIn(this.#totals);

@@ -4,7 +4,7 @@ import { evictableKeys } from '../database/evictable-keys.ts';
 import type { Quota } from '../database/quota.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { type EvictionPolicy, evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
-import { configuredQuotaBytes, enforcedSafeBytes } from '../state/safe-quota.ts';
+import { configuredQuotaBytes } from '../state/safe-quota.ts';
 
 export interface EvictionScope {
   readonly state: ClusterState;
@@ -25,7 +25,7 @@ export interface EvictionGroup {
 }
 
 /**
- * Eviction starts at this share of the safe quota. The remainder absorbs writes while a large excess is being
+ * Eviction starts at this share of the capacity. The remainder absorbs writes while a large excess is being
  * evicted, or while the leader's candidates are in flight.
  */
 const SAFE_QUOTA_SHARE = 0.95;
@@ -41,10 +41,7 @@ export function reachedLimits(store: EvictionScope, growthBytes = 0): readonly E
   const { state, quota } = store;
   if (!evictionSettingsOf(state.definitions).mayEvict) return NO_LIMITS;
   const limits = reachedDatabaseQuotas(store, growthBytes);
-  const bytes = Math.min(
-    configuredQuotaBytes(state) || Infinity,
-    Math.floor(enforcedSafeBytes(state) * SAFE_QUOTA_SHARE),
-  );
+  const bytes = Math.min(configuredQuotaBytes(state) || Infinity, quota.cacheLimitBytes(SAFE_QUOTA_SHARE));
   if (quota.usedBytes + state.uploads.receivedBytes() + growthBytes > bytes && quota.canEvict)
     limits.push({ bytes, database: undefined });
   return limits;
@@ -76,8 +73,8 @@ export function excessBytes(store: EvictionScope, { bytes, database }: EvictionL
 }
 
 /** Whether the data is larger than the smallest member can hold. Eviction must not be put off then. */
-export function isOverSafeQuota({ state, quota }: EvictionScope): boolean {
-  return quota.usedBytes > enforcedSafeBytes(state);
+export function isOverSafeQuota({ quota }: EvictionScope): boolean {
+  return quota.usedBytes > quota.capacityBytes;
 }
 
 export function groupsUnder({ state, databases }: EvictionScope, limit: EvictionLimit): EvictionGroup[] {

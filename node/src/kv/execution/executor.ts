@@ -317,7 +317,10 @@ export class Executor implements NestedExecutor {
   /** A new collection counts against the memory budget only as far as there is no room for it. */
   #refuseMemory({ declaredBytes, storedBytes }: LongWork): ErrorReply | undefined {
     const { keyspace, quota } = this.#store;
-    return refuseMemory(keyspace, declaredBytes + Math.max(0, storedBytes - (quota.roomBytes ?? Infinity)));
+    return refuseMemory(
+      keyspace,
+      declaredBytes + Math.max(0, storedBytes - (quota.memoryRoomBytes ?? Infinity)),
+    );
   }
 
   #shouldPause(command: Command, { cost, heldBytes }: LongWork): boolean {

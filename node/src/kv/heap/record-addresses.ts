@@ -1,5 +1,6 @@
 /**
- * Allocates record ids, and maps each id to an address: a slab number and a unit within that slab.
+ * Allocates record ids, and maps each id to an address: a slab number and a unit within that slab. For a
+ * cold page, these two words are a place and a position instead (`cold/run.ts`).
  *
  * Ids are grouped in chunks. A full-size chunk has an entry for each of its ids, and links the free ones.
  * Records keep their ids, so deletions leave scattered holes. A sparse chunk is therefore packed, and then
@@ -45,6 +46,11 @@ export class RecordAddresses {
   /** The total allocated memory. */
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** All ids are below this number. */
+  get idLimit(): number {
+    return this.#chunks.length * CHUNK_IDS;
   }
 
   /** Returns the slab number, or −1 for a free id. Also sets `unit`. */

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { THOROUGH } from '../../../lib/testing/thorough.ts';
 import { keyWords } from './key-words.ts';
 import { RecordHeap } from './record-heap.ts';
+import { PAGE_SEQUENCE } from './slab.ts';
 
 /** A seeded random number generator, so that runs are reproducible. */
 function generator(seed: number): (below: number) => number {
@@ -167,7 +168,7 @@ test('RecordHeap keeps ids through mass deletes and refills, and uses the free o
     }
     heap.tidy();
     for (let id = 0; id < 30_000; id += 1) {
-      assert.equal(heap.isSame(id, 0, 1) ? heap.valueOf(id) : undefined, expected.get(id));
+      assert.equal(heap.isSame(id, PAGE_SEQUENCE, 1) ? heap.valueOf(id) : undefined, expected.get(id));
     }
     assert.ok(heap.addressBytes < 30_000 + size * 10, `${heap.addressBytes} bytes for ${size} ids`);
   }

@@ -5,6 +5,7 @@
  */
 import type { ElementMeter } from '../metering/element-meter.ts';
 import { lengthAt, lengthBytes } from './entry-text.ts';
+import { HEAD_BYTES } from './page-layout.ts';
 
 /** An entry with more bytes than this is long. */
 export const SHORT_ENTRY_BYTES_MAX = 4096;
@@ -24,15 +25,15 @@ export function entryLength(entry: NewEntry): number {
   return typeof entry === 'string' ? entry.length : entry.reduce((sum, part) => sum + part.length, 0);
 }
 
-/** See `RecordHeap.locate`. */
-interface PageSource {
+/** See `RecordHeap.locatePart`. */
+export interface PageSource {
   readonly start: number;
   readonly end: number;
-  locate(page: number): Buffer;
+  locatePart(page: number, from: number, to: number): Buffer;
 }
 
 export function isLongLeaf(pages: PageSource, leaf: number, shortBytesMax = SHORT_ENTRY_BYTES_MAX): boolean {
-  const bytes = pages.locate(leaf);
+  const bytes = pages.locatePart(leaf, 0, HEAD_BYTES);
   return pages.end - pages.start > shortBytesMax && lengthAt(bytes, pages.start) > shortBytesMax;
 }
 
@@ -47,7 +48,7 @@ export class LongEntry {
 
   /** Refers to the entry of a leaf without its first `skipped` bytes. */
   constructor(pages: PageSource, page: number, meter: ElementMeter, skipped = 0) {
-    const length = lengthAt(pages.locate(page), pages.start);
+    const length = lengthAt(pages.locatePart(page, 0, HEAD_BYTES), pages.start);
     this.length = length - skipped;
     this.#pages = pages;
     this.#page = page;
@@ -60,20 +61,21 @@ export class LongEntry {
     const end = Math.min(to, this.length);
     if (from >= end) return '';
     this.#meter.copied(end - from);
-    const bytes = this.#pages.locate(this.#page);
+    const bytes = this.#pages.locatePart(this.#page, this.#offset + from, this.#offset + end);
     const start = this.#pages.start + this.#offset;
     return bytes.latin1Slice(start + from, start + end);
   }
 
   /** Decodes the length prefix at an offset within the entry. */
   lengthAt(offset: number): number {
-    return lengthAt(this.#pages.locate(this.#page), this.#pages.start + this.#offset + offset);
+    const at = this.#offset + offset;
+    return lengthAt(this.#pages.locatePart(this.#page, at, at + HEAD_BYTES), this.#pages.start + at);
   }
 
   /** Compares the bytes from `from` on with a text. See `compareBytes`. */
   compare(from: number, text: string): number {
     this.#meter.copied(Math.min(this.length - from, text.length));
-    const bytes = this.#pages.locate(this.#page);
+    const bytes = this.#pages.locatePart(this.#page, this.#offset + from, this.#offset + from + text.length);
     const start = this.#pages.start + this.#offset;
     return compareBytes(bytes, start + from, start + this.length, text);
   }

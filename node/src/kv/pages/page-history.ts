@@ -57,6 +57,11 @@ export class PageHistory {
     this.#heap = heap;
   }
 
+  /** Whether a command in steps may still read the records. */
+  get hasReaders(): boolean {
+    return this.#open.length > 0 || this.keyReaders > 0;
+  }
+
   /** Preserves the currently visible pages until the returned moment is closed. */
   open(revision: number): number {
     if (this.#shown === undefined) this.#newest += 1;
@@ -126,7 +131,7 @@ export class PageHistory {
 
   /** Whether an open moment may read the page as it is now. */
   needs(page: number): boolean {
-    if (this.#open.length === 0 || this.#heap.modifyRevisionOf(page) > this.#revision) return false;
+    if (this.#open.length === 0 || !this.#heap.isUnchangedSince(page, this.#revision)) return false;
     return this.#copies.get(page)?.at(-1)?.moment !== this.#newest;
   }
 

@@ -16,6 +16,8 @@ export const FIRST_LEAF = 4;
 export const COUNT = 8;
 export const PREFIX = 12;
 export const WORD_BYTES = 4;
+/** The length and the prefix of a leaf's first entry lie within this many bytes. */
+export const HEAD_BYTES = 16;
 const SIGN = 1 << 31;
 
 export interface Child {

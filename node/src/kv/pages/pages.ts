@@ -65,6 +65,20 @@ export class Pages {
     return this.#heap.locateWords(this.#history.idOf(id));
   }
 
+  /** See `RecordHeap.locatePart`. A leaf with several entries is always valid as a whole. */
+  locatePart(id: number, from: number, to: number): Buffer {
+    return this.#heap.locatePart(this.#history.idOf(id), from, to);
+  }
+
+  /** See `RecordHeap.makeWritable`. */
+  makeWritable(id: number): void {
+    this.#heap.makeWritable(id);
+  }
+
+  lengthOf(id: number): number {
+    return this.#heap.valueBytesOf(this.#history.idOf(id));
+  }
+
   bytesOf(id: number): string {
     return this.#heap.valueOf(this.#history.idOf(id));
   }
@@ -87,8 +101,7 @@ export class Pages {
   /** Creates a page with the content of the leaf of a long entry, which may be in another database. */
   duplicate(source: Pages, id: number): number {
     const heap = this.#heap;
-    source.locate(id);
-    const copy = heap.addLongPage([], source.end - source.start, this.#revision());
+    const copy = heap.addLongPage([], source.lengthOf(id), this.#revision());
     const target = heap.locate(copy);
     const at = heap.start;
     // The allocation may have moved the source, so it is located again.

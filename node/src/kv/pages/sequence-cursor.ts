@@ -2,7 +2,16 @@
  * A position in a sequence, with the path from the root, so a change within one leaf needs no second descent.
  */
 import { lengthAt, lengthBytes } from './entry-text.ts';
-import { CHILD_BYTES, COUNT, entryAt, FIRST_LEAF, PREFIX, prefixAt, prefixOf } from './page-layout.ts';
+import {
+  CHILD_BYTES,
+  COUNT,
+  entryAt,
+  FIRST_LEAF,
+  HEAD_BYTES,
+  PREFIX,
+  prefixAt,
+  prefixOf,
+} from './page-layout.ts';
 import type { Pages } from './pages.ts';
 
 /**
@@ -57,7 +66,7 @@ export class SequenceCursor {
       }
       this.#descend(words, pages.start, at);
     }
-    const bytes = pages.locate(this.#page);
+    const bytes = pages.locatePart(this.#page, 0, HEAD_BYTES);
     return this.#arrive(left === this.count ? pages.end : entryAt(bytes, pages.start, left), left);
   }
 
@@ -104,7 +113,7 @@ export class SequenceCursor {
 
   /** The length of the current entry. */
   get entryBytes(): number {
-    return lengthAt(this.#pages.locate(this.#page), this.#pages.start + this.#offset);
+    return lengthAt(this.#pages.locatePart(this.#page, 0, HEAD_BYTES), this.#pages.start + this.#offset);
   }
 
   /** The number of entries in the sequence that precede the cursor. */
@@ -172,6 +181,7 @@ export class SequenceCursor {
 
   /** Descends to the last child whose first entry is not greater than the target. */
   #seekChild(compare: CompareEntry, prefix: number | undefined): void {
+    // A search reads at most seven leaves here, which cannot displace a cold node from the cache.
     const node = this.#pages.locateWords(this.#page);
     const { start, end } = this.#pages;
     let low = 1;

@@ -21,6 +21,7 @@ import {
   COUNT,
   entryAt,
   FIRST_LEAF,
+  HEAD_BYTES,
   prefixAt,
   readChild,
   wordAt,
@@ -213,7 +214,9 @@ export class Sequence {
    */
   appendPiece(entryBytes: number, offset: number, piece: string): void {
     if (offset === 0) return this.#insertLong(this.#length, [piece], entryBytes);
-    const bytes = this.#pages.locate(this.#cursorAt(this.#length - 1).leaf);
+    const { leaf } = this.#cursorAt(this.#length - 1);
+    this.#pages.makeWritable(leaf);
+    const bytes = this.#pages.locate(leaf);
     bytes.latin1Write(piece, this.#pages.start + lengthBytes(entryBytes) + offset, piece.length);
   }
 
@@ -367,7 +370,7 @@ export class Sequence {
   }
 
   #childText({ page, firstLeaf, count }: Child): string {
-    const prefix = prefixAt(this.#pages.locate(firstLeaf), this.#pages.start);
+    const prefix = prefixAt(this.#pages.locatePart(firstLeaf, 0, HEAD_BYTES), this.#pages.start);
     return wordText(page) + wordText(firstLeaf) + wordText(count) + wordText(prefix);
   }
 
@@ -402,15 +405,17 @@ export class Sequence {
 
   #bytesBetween(page: number, height: number, from: number, to: number): number {
     if (height === 0) {
-      const bytes = this.#pages.locate(page);
+      const bytes = this.#pages.locatePart(page, 0, HEAD_BYTES);
       const first = entryAt(bytes, this.#pages.start, from);
       return entryAt(bytes, first, to - from) - first;
     }
-    const bytes = this.#pages.locate(page);
-    const { start, end } = this.#pages;
+    const nodeBytes = this.#bytesOf(page);
     let total = 0;
     let before = 0;
-    for (let at = start; at < end && before < to; at += CHILD_BYTES) {
+    let bytes = this.#pages.locate(page);
+    let { start } = this.#pages;
+    for (let offset = 0; offset < nodeBytes && before < to; offset += CHILD_BYTES) {
+      const at = start + offset;
       const count = wordAt(bytes, at + COUNT);
       const first = Math.max(from - before, 0);
       const last = Math.min(to - before, count);
@@ -419,10 +424,10 @@ export class Sequence {
       const child = wordAt(bytes, at);
       if (height > 1 || last - first < count) {
         total += this.#bytesBetween(child, height - 1, first, last);
-      } else {
-        this.#pages.locate(child);
-        total += this.#pages.end - this.#pages.start;
-      }
+        // Reading the subtree may have displaced a cold node from the cache.
+        bytes = this.#pages.locate(page);
+        ({ start } = this.#pages);
+      } else total += this.#bytesOf(child);
     }
     return total;
   }
@@ -609,8 +614,7 @@ export class Sequence {
   }
 
   #bytesOf(page: number): number {
-    this.#pages.locate(page);
-    return this.#pages.end - this.#pages.start;
+    return this.#pages.lengthOf(page);
   }
 
   #childrenOf(page: number, from = 0, to = this.#sizes.children): Child[] {

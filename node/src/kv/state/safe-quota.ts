@@ -1,7 +1,8 @@
 /**
- * The safe quota is the data size that the member with the least memory can hold. The leader proposes it
- * (`replica/members/memory-agreement.ts`). It is stored as a setting, so it is part of the digest, of
- * snapshots and of backups.
+ * The safe quota is the data size that the member with the least memory can hold in memory, and the volume
+ * quota is the one that the smallest volume can hold. The leader proposes both
+ * (`replica/members/memory-agreement.ts`). They are stored as a setting, so they are part of the digest, of
+ * snapshots and of backups. `Quota.capacityBytes` combines them.
  */
 import type { ClusterState } from './cluster-state.ts';
 import { LIMIT_PREFIX, settingsReader } from './definitions.ts';
@@ -14,11 +15,13 @@ export interface SafeQuota {
   readonly bytes: number;
   /** False in an upgraded cluster, until its operator asks for it. */
   readonly isEnforced: boolean;
+  /** It is 0 before cluster version 8. */
+  readonly volumeBytes: number;
 }
 
 /** Returns the arguments of the internal command that sets it. */
-export function encodeSafeQuota({ bytes, isEnforced }: SafeQuota): string[] {
-  return [String(bytes), isEnforced ? '1' : '0'];
+export function encodeSafeQuota({ bytes, isEnforced, volumeBytes }: SafeQuota): string[] {
+  return [String(bytes), isEnforced ? '1' : '0', ...(volumeBytes === 0 ? [] : [String(volumeBytes)])];
 }
 
 export function setSafeQuota({ definitions }: ClusterState, args: readonly string[]): void {
@@ -26,8 +29,9 @@ export function setSafeQuota({ definitions }: ClusterState, args: readonly strin
 }
 
 const readSafeQuota = settingsReader((texts): SafeQuota | undefined => {
-  const [bytes, isEnforced] = texts.get(SETTING)?.split(' ') ?? [];
-  return bytes === undefined ? undefined : { bytes: Number(bytes), isEnforced: isEnforced === '1' };
+  const [bytes, isEnforced, volumeBytes = 0] = texts.get(SETTING)?.split(' ') ?? [];
+  if (bytes === undefined) return undefined;
+  return { bytes: Number(bytes), isEnforced: isEnforced === '1', volumeBytes: Number(volumeBytes) };
 });
 
 /** Returns undefined until the log has set one. */
@@ -49,12 +53,4 @@ export function isExemptFromBudget(state: ClusterState): boolean {
 /** Returns the setting `maxmemory`, or else the leader's `--data-quota`. 0 means no quota. */
 export function configuredQuotaBytes(state: ClusterState): number {
   return evictionSettingsOf(state.definitions).quotaBytes ?? state.growth.quotaBytes;
-}
-
-/** Returns the lower of the configured quota and an enforced safe quota, or 0 if there is neither. */
-export function effectiveQuotaBytes(state: ClusterState): number {
-  const configuredBytes = configuredQuotaBytes(state);
-  const safe = loggedSafeQuota(state);
-  if (safe?.isEnforced !== true) return configuredBytes;
-  return configuredBytes === 0 ? safe.bytes : Math.min(configuredBytes, safe.bytes);
 }

@@ -52,6 +52,7 @@ test('parseOptions() gives a replica on its own the default ports', () => {
     dataQuotaBytes: undefined,
     memoryLimitBytes: undefined,
     memoryShareBytes: undefined,
+    volumeBytes: undefined,
     lease: false,
     standbyRetentionBytes: 2 ** 30,
     checksMarks: true,

@@ -78,6 +78,8 @@ export interface Options extends TracesSettings {
   /** Lowers the memory that the replica plans with below the limit of its cgroup or machine. */
   readonly memoryLimitBytes: number | undefined;
   readonly memoryShareBytes: number | undefined;
+  /** Replaces the measured size of the disk. */
+  readonly volumeBytes: number | undefined;
   /** The most log that is kept for standby clusters. */
   readonly standbyRetentionBytes: number;
   /** Inode numbers and birth times are used to detect a copy of the directory. */
@@ -120,6 +122,7 @@ const OPTION_VARIABLES = {
   '--quorum-loss-timeout': 'PAXOSKV_QUORUM_LOSS_TIMEOUT',
   '--standby-secret-file': 'PAXOSKV_STANDBY_SECRET_FILE',
   '--standby-retention': 'PAXOSKV_STANDBY_RETENTION',
+  '--volume-size': 'PAXOSKV_VOLUME_SIZE',
 } as const;
 const SWITCH_VARIABLES = {
   '--cluster-secret-optional': 'PAXOSKV_CLUSTER_SECRET_OPTIONAL',
@@ -200,6 +203,11 @@ const SPECS: readonly OptionSpec[] = [
     name: 'memory-share',
     value: 'SIZE',
     help: 'a lower memory limit on a shared machine; it grows to fit a configured quota and earlier limits',
+  },
+  {
+    name: 'volume-size',
+    value: 'SIZE',
+    help: 'disk space that the replica may use; 0: the data must fit in memory (default: its volume, or a share of a shared disk)',
   },
   {
     name: 'standby-retention',
@@ -311,6 +319,7 @@ export function parseOptions(argv: readonly string[], surroundings: Surroundings
     lease: line.has('lease'),
     dataQuotaBytes: line.bytes('data-quota', DATA_QUOTA_BYTES_MAX),
     memoryLimitBytes: parseMemory(line, 'memory-limit'),
+    volumeBytes: line.bytes('volume-size', Number.MAX_SAFE_INTEGER),
     memoryShareBytes: parseMemory(line, 'memory-share'),
     standbyRetentionBytes: line.bytes('standby-retention', DATA_QUOTA_BYTES_MAX) ?? 0,
     checksMarks: !line.has('no-copy-check'),

@@ -11,6 +11,7 @@ import type { AssembledReplica } from '../../replica/assemble.ts';
 import type { Recovered } from '../../storage/write-ahead-log.ts';
 import type { Bootstrap } from '../bootstrap/bootstrap.ts';
 import type { MemberAddresses } from '../bootstrap/member-addresses.ts';
+import type { Volume } from '../../replica/members/memory-updates.ts';
 import type { Setup } from '../setup/setup.ts';
 import type { IdentityGuard } from './identity-guard.ts';
 
@@ -23,11 +24,13 @@ interface Receivers extends Pick<AssembledReplica, 'router' | 'peerRegistry' | '
 
 export class LinkBinding {
   readonly #setup: Needs;
+  readonly #volume: Volume;
   #links: WebSocketLinks | undefined;
   #receivers: Receivers | undefined;
   #guard: IdentityGuard | undefined;
 
-  constructor(setup: Needs) {
+  constructor(setup: Needs, volume: Volume) {
+    this.#volume = volume;
     this.#setup = setup;
   }
 
@@ -89,6 +92,7 @@ export class LinkBinding {
       versionMax: options.versionMax,
       scriptMemory: memory.budget.shares.commandBytes,
       dataMemory: memory.budget.shares.dataBytes,
+      dataVolume: this.#volume.quotaBytes,
     };
   }
 

@@ -2,9 +2,11 @@
 import { randomInt } from 'node:crypto';
 import { BackgroundThrottle } from '../../flow/background-throttle.ts';
 import { REAL_LOOP } from '../../flow/event-loop.ts';
+import type { Volume } from '../../replica/members/memory-updates.ts';
 import { type Started, type StartOptions, startReplica } from '../../replica/start.ts';
 import type { Setup } from '../setup/setup.ts';
 import { SYSTEM_CLOCK } from '../system-clock.ts';
+import { openColdTier } from './cold-data.ts';
 import { type DataDirectory, refuseDirectory } from './data-directory.ts';
 import { forkPointFile } from './fork-point-file.ts';
 import { readFailedEvent } from './halt-log.ts';
@@ -15,6 +17,7 @@ import { timingAt } from './timing-at.ts';
 
 export interface ReplayParts extends DataDirectory {
   readonly halting: Halting;
+  readonly volume: Volume;
   readonly makeLinks: StartOptions['makeLinks'];
 }
 
@@ -24,7 +27,7 @@ export interface ReplayParts extends DataDirectory {
  */
 export function replayLog(
   setup: Omit<Setup, 'logger'>,
-  { copyCheck, trail, divergence, halting, makeLinks }: ReplayParts,
+  { copyCheck, trail, divergence, halting, volume, makeLinks }: ReplayParts,
   serve: (started: Started) => void,
 ): void {
   const { options, hub, monitor, tracing, memory, liveness } = setup;
@@ -42,6 +45,8 @@ export function replayLog(
       addresses: options.addresses,
       digests: monitor.digests,
       hashSeed: randomInt(2 ** 32),
+      coldTier: openColdTier(setup),
+      volume,
       clock: SYSTEM_CLOCK,
       random: Math.random,
       defer: setImmediate,

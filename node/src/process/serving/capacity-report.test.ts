@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WriteRefusal } from '../../replica/replica-api.ts';
+import { NOTHING_COLD } from '../../kv/heap/cold/cold-tier.ts';
 import { capacityReport } from './capacity-report.ts';
 
 const MIB = 1024 * 1024;
@@ -16,6 +17,10 @@ const DATA = {
   stateBytes: { waits: 0, sessions: 0, uploads: 0, cursors: 0 },
   quotaBytes: 36 * MIB,
   configuredQuotaBytes: 0,
+  volumeQuotaBytes: 0,
+  neededBytes: 0,
+  residentBytes: 0,
+  cold: NOTHING_COLD,
   safeQuotaBytes: 36 * MIB,
   isBudgetEnforced: true,
   managedSettings: new Map(),

@@ -27,7 +27,10 @@ export function capacityReport(status: Status, machine: MachineUsage): Capacity 
   const usage = {
     dataBytes,
     ...(peakDataBytes === undefined ? {} : { peakDataBytes }),
+    neededBytes: status.data.neededBytes,
+    coldBytes: status.data.cold.liveBytes,
     safeQuotaBytes,
+    volumeQuotaBytes: status.data.volumeQuotaBytes,
     configuredQuotaBytes,
     budgetEnforced: isBudgetEnforced,
     ...machine,
@@ -83,11 +86,13 @@ function diskMessage(status: Status, members: readonly ReplicaId[], machine: Mac
   return `${REFUSED}, because ${subject} no room for more log entries beyond the space that is reserved for a snapshot of ${bytesText(status.data.bytes)} of data.`;
 }
 
-function quotaMessage({ bytes, quotaBytes, configuredQuotaBytes }: DataStatus): string {
+function quotaMessage({ bytes, quotaBytes, configuredQuotaBytes, volumeQuotaBytes }: DataStatus): string {
+  const limit =
+    quotaBytes === volumeQuotaBytes ? 'the smallest volume' : 'the memory limit of the smallest member';
   const quota =
     quotaBytes === configuredQuotaBytes
       ? `the configured quota of ${bytesText(quotaBytes)}`
-      : `the quota of ${bytesText(quotaBytes)} that the memory limit of the smallest member allows`;
+      : `the quota of ${bytesText(quotaBytes)} that ${limit} allows`;
   return `${REFUSED}, because the data (${bytesText(bytes)}) has reached ${quota}, and no key can be evicted.`;
 }
 

@@ -5,6 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import type { WorkListener } from '../../flow/cost-model.ts';
+import type { ColdTier } from '../../kv/heap/cold/cold-tier.ts';
 import { Digest } from '../../kv/state/digest.ts';
 import { DigestHistory } from '../../kv/state/digest-history.ts';
 import type { SessionLimits } from '../../kv/state/session-limits.ts';
@@ -40,6 +41,8 @@ export interface ApplierOptions {
   readonly expireKeysMax?: number | undefined;
   /** Each process chooses it at random. See `Store`. */
   readonly hashSeed?: number | undefined;
+  /** See `Store`. */
+  readonly coldTier?: ColdTier | undefined;
   /** See `ReadGuard`. */
   readonly readFailed?: ReadFailed | undefined;
 }
@@ -71,12 +74,12 @@ export class Applier {
   constructor(
     incarnation: number,
     takePending: ExecutorOptions['takePending'],
-    { sessionLimits, digests, expireKeysMax, hashSeed, readFailed }: ApplierOptions = {},
+    { sessionLimits, digests, expireKeysMax, hashSeed, coldTier, readFailed }: ApplierOptions = {},
   ) {
     const readGuard = new ReadGuard(readFailed);
     this.#executorOptions = { incarnation, takePending, readGuard, expireKeysMax, hooks: this };
     this.digests = digests ?? new DigestHistory();
-    this.#store = new Store(sessionLimits, hashSeed);
+    this.#store = new Store(sessionLimits, hashSeed, coldTier);
     this.#log = new AppliedLog('own', LOG_START, this.#store.state.agreedVersion, 'primary');
     this.#steps = new StepApplier(undefined, this);
     this.#executor = new BatchExecutor(this.#store, 0, this.#steps, this.#executorOptions);
@@ -169,8 +172,7 @@ export class Applier {
     this.#paused = undefined;
     this.#hasBegun = false;
     const previous = this.#store;
-    for (const { storage } of previous.databases.all)
-      storage.records.pageHistory.retire(storage.records.contentBytes);
+    for (const { storage } of previous.databases.all) storage.records.retire();
     this.#store = store;
     this.digests.restartAt(state.applied, store.state.digest);
     const { replication: saved } = state;

@@ -18,7 +18,8 @@ export function memoryProblem(
   const safe = loggedSafeQuota(state);
   // The primary's data may exceed its safe quota, and a standby of the same size must keep following.
   const isAsLarge = safe !== undefined && dataBytes >= safe.bytes;
-  if (!isAsLarge && quota.usedBytes > dataBytes) return problem('the data takes', quota.usedBytes, dataBytes);
+  if (!isAsLarge && quota.neededBytes > dataBytes)
+    return problem('the data takes', quota.neededBytes, dataBytes);
   const budgetBytes = loggedScriptMemory(state) ?? 0;
   if (budgetBytes <= scriptBytes || (isAsLarge && !safe.isEnforced)) return undefined;
   return problem('the primary allows a script to use', budgetBytes, scriptBytes);

@@ -160,7 +160,11 @@ function buildProposer(
   { broker }: MessageRelay,
 ): Pick<RequestPaths, 'memoryAgreement' | 'proposer'> {
   const { self, clock, after, observe, applier, pendingWrites, memory, sharedCeiling } = options;
-  const own = { scriptMemory: memory.commandBytes, dataMemory: memory.dataBytes };
+  const own = {
+    scriptMemory: memory.commandBytes,
+    dataMemory: memory.dataBytes,
+    dataVolume: options.volume?.quotaBytes ?? 0,
+  };
   const memoryAgreement = new MemoryAgreement(core, {
     self,
     own,

@@ -1,5 +1,5 @@
 /**
- * Chooses the limits that must fit every member: the memory budget of scripts and the safe quota. Every
+ * Chooses the limits that must fit every member: the memory budget of scripts, the safe quota and the volume quota. Every
  * replica states in its hello what it can afford. The leader proposes the smallest figures in front of its
  * next batch, so the commands of that batch already run under them.
  *
@@ -37,8 +37,9 @@ const FITTING_SHARE = 0.9;
 export interface MemoryFigures {
   /** The largest memory budget of scripts. */
   readonly scriptMemory?: number | undefined;
-  /** The largest data size. */
+  /** The largest data size in memory, and on disk. */
   readonly dataMemory?: number | undefined;
+  readonly dataVolume?: number | undefined;
 }
 
 export interface MemoryAgreementOptions {
@@ -75,8 +76,8 @@ export class MemoryAgreement implements LeaderCommandSource {
   }
 
   /** Records the figures in a peer's hello. */
-  note(peer: ReplicaId, { scriptMemory, dataMemory }: MemoryFigures): void {
-    this.#figures.set(peer, { scriptMemory, dataMemory });
+  note(peer: ReplicaId, { scriptMemory, dataMemory, dataVolume }: MemoryFigures): void {
+    this.#figures.set(peer, { scriptMemory, dataMemory, dataVolume });
   }
 
   affordableBy(peer: ReplicaId): number | undefined {
@@ -176,8 +177,18 @@ export class MemoryAgreement implements LeaderCommandSource {
     const current = this.#proposedQuota ?? loggedSafeQuota(this.#options.applier.store.state);
     const bytes = this.#smallest('dataMemory', current?.bytes, Infinity);
     if (bytes === Infinity) return undefined;
-    const wanted = { bytes, isEnforced: this.#isEnforced() };
+    const volumeBytes = this.#volumeQuota(current?.volumeBytes);
+    const wanted = { bytes, isEnforced: this.#isEnforced(), volumeBytes };
     return isSameQuota(wanted, current) ? undefined : wanted;
+  }
+
+  /** The share of a shared disk varies between starts. A quota below the data would stop the workers too. */
+  #volumeQuota(currentBytes: number | undefined): number {
+    if (this.#core.configurations.version < SINCE.volumeQuota) return 0;
+    const bytes = this.#smallest('dataVolume', currentBytes, 0);
+    const { state, quota } = this.#options.applier.store;
+    const fits = quota.usedBytes <= Math.max(bytes, loggedSafeQuota(state)?.bytes ?? 0);
+    return fits ? bytes : Math.max(bytes, currentBytes ?? 0);
   }
 
   #isEnforced(): boolean {
@@ -207,7 +218,9 @@ export class MemoryAgreement implements LeaderCommandSource {
 }
 
 function isSameQuota(one: SafeQuota, other: SafeQuota | undefined): boolean {
-  return one.bytes === other?.bytes && one.isEnforced === other.isEnforced;
+  return (
+    one.bytes === other?.bytes && one.isEnforced === other.isEnforced && one.volumeBytes === other.volumeBytes
+  );
 }
 
 export function mebibytesText(bytes: number): string {

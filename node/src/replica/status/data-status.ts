@@ -5,16 +5,12 @@ import { keptReplyBytesMax } from '../../kv/state/gateway-limits.ts';
 import { managedSettingsOf } from '../../kv/state/managed-settings.ts';
 import { DIALECT_SETTING } from '../../kv/limits.ts';
 import { settingOf } from '../../kv/state/settings.ts';
-import {
-  configuredQuotaBytes,
-  effectiveQuotaBytes,
-  isExemptFromBudget,
-  loggedSafeQuota,
-} from '../../kv/state/safe-quota.ts';
+import { configuredQuotaBytes, isExemptFromBudget, loggedSafeQuota } from '../../kv/state/safe-quota.ts';
+import { NOTHING_COLD } from '../../kv/heap/cold/cold-tier.ts';
 import type { Store } from '../../kv/store.ts';
 import type { DatabaseStatus, DataStatus, GatewayStatus, ReplicaStatus } from '../replica-api.ts';
 
-export function dataStatus({ state, quota, databases }: Store): DataStatus {
+export function dataStatus({ state, quota, databases, reclaimer, mover }: Store): DataStatus {
   return {
     bytes: quota.usedBytes,
     evictableBytes: quota.evictableBytes,
@@ -24,9 +20,13 @@ export function dataStatus({ state, quota, databases }: Store): DataStatus {
       uploads: state.uploads.receivedBytes(),
       cursors: entriesIn(databases.cursorBytes),
     },
-    quotaBytes: effectiveQuotaBytes(state),
+    quotaBytes: quota.bytes,
     configuredQuotaBytes: configuredQuotaBytes(state),
     safeQuotaBytes: loggedSafeQuota(state)?.bytes ?? 0,
+    volumeQuotaBytes: isExemptFromBudget(state) ? 0 : (loggedSafeQuota(state)?.volumeBytes ?? 0),
+    neededBytes: quota.neededBytes,
+    residentBytes: reclaimer.takenBytes,
+    cold: { ...(mover?.tier.figures ?? NOTHING_COLD) },
     isBudgetEnforced: !isExemptFromBudget(state),
     libraries: state.definitions.all('library').size,
     searchDialect: Number(settingOf(state.definitions, DIALECT_SETTING)),

@@ -30,7 +30,7 @@ export class CopyAllowance {
     const { memory, memoryPressure } = this.#limits;
     const { reclaimer, quota } = this.#store;
     const { takenBytes } = reclaimer;
-    const shareBytes = Math.max(memory.dataBytes, quota.usedBytes, this.#openedBytes);
+    const shareBytes = Math.max(memory.dataBytes, quota.neededBytes, this.#openedBytes);
     if (takenBytes <= shareBytes && !memoryPressure.isHigh) return 0;
     // One command can take the store far beyond the data share, and that excess counts against the allowance.
     this.#baseBytes ??= Math.min(takenBytes, shareBytes);

@@ -333,7 +333,7 @@ export class SnapshotFetcher {
       this.#transfer = undefined;
       // The replica may have been elected or have caught up meanwhile. The file then remains as an ordinary
       // snapshot.
-      if (slot <= core.chosen || core.role === 'leader') return;
+      if (slot <= core.chosen || core.role === 'leader') return restore.dropStore();
       this.#installer.accept(header);
       if (restore.store === undefined) this.#loadInPlace(transfer, header);
       else this.#install(transfer, header, restore.store);
@@ -366,6 +366,7 @@ export class SnapshotFetcher {
 
   #discard(transfer: Transfer, part: SnapshotPart, why: string): void {
     transfer.isFinished = true;
+    transfer.restore.dropStore();
     this.#avoid(transfer);
     const text = `dropped the snapshot at slot ${transfer.slot} received from a peer: ${why}`;
     this.#parts.observe({ kind: 'notice', name: 'snapshot-dropped', text, slot: transfer.slot });
@@ -390,6 +391,7 @@ export class SnapshotFetcher {
     this.#parts.observe({ kind: 'notice', name: 'snapshot-given-up', text, slot: transfer.slot });
     this.#transfer = undefined;
     transfer.isFinished = true;
+    transfer.restore.dropStore();
     transfer.part?.close((error) => {
       if (error !== undefined) this.#parts.failed('receiving a snapshot', error);
     });
@@ -407,6 +409,7 @@ export class SnapshotFetcher {
   /** The file is removed, which frees its space on a full disk. */
   #startOverLater(transfer: Transfer): void {
     const { clock, failed, snapshots } = this.#parts;
+    transfer.restore.dropStore();
     this.#notBeforeMs = clock.nowMs() + SNAPSHOT_SPACE_RETRY_MS;
     const discarded = (discardError: Error | undefined): void => {
       this.#transfer = undefined;

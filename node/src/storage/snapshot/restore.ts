@@ -35,6 +35,7 @@ export class SnapshotRestore {
   /** Discards what has been loaded. The remaining bytes are only verified. */
   dropStore(): void {
     if (this.#reader instanceof SnapshotReader) this.#reader = this.#reader.verifier;
+    this.#store?.release();
     this.#store = undefined;
   }
 

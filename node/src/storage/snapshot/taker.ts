@@ -48,7 +48,7 @@ interface SnapshotInProgress {
   readonly copies: CopyAllowance;
   /** The data size when it began, which its file hardly exceeds. */
   readonly dataBytes: number;
-  /** The largest data size since it began. */
+  /** The largest `Quota.neededBytes` since it began. */
   peakDataBytes: number;
   /** The bytes that had been written when memory became tight. */
   tightFromBytes: number | undefined;
@@ -99,7 +99,7 @@ export interface SnapshotHistory {
   readonly lastDurationMs: number | undefined;
   readonly failuresInRow: number;
   /**
-   * The largest data size since the newest snapshot, which a restart must hold while it replays the log.
+   * The largest `Quota.neededBytes` since the newest snapshot, which a restart must hold while it replays the log.
    * Undefined if the log has entries from before the start of this process.
    */
   readonly peakDataBytes: number | undefined;
@@ -155,7 +155,7 @@ export class SnapshotTaker {
     this.#postponedBytesMax = postponedBytesMax;
     this.#grownBytes = replayed.bytes;
     this.#grownWork = replayed.work;
-    this.#peakDataBytes = replayed.bytes === 0 ? parts.applier.store.quota.usedBytes : Infinity;
+    this.#peakDataBytes = replayed.bytes === 0 ? parts.applier.store.quota.neededBytes : Infinity;
     this.#isSynchronized = parts.snapshots.newest === undefined;
     this.#onTaken = onTaken;
   }
@@ -192,10 +192,10 @@ export class SnapshotTaker {
   noteApplied(bytes: number, work = 0): void {
     this.#grownWork += work;
     this.#grownBytes += bytes;
-    const { usedBytes } = this.#parts.applier.store.quota;
-    this.#peakDataBytes = Math.max(this.#peakDataBytes, usedBytes);
+    const { neededBytes } = this.#parts.applier.store.quota;
+    this.#peakDataBytes = Math.max(this.#peakDataBytes, neededBytes);
     const current = this.#current;
-    if (current !== undefined) current.peakDataBytes = Math.max(current.peakDataBytes, usedBytes);
+    if (current !== undefined) current.peakDataBytes = Math.max(current.peakDataBytes, neededBytes);
   }
 
   /** Restarts the interval, because a snapshot from a peer has replaced the state. */
@@ -203,7 +203,7 @@ export class SnapshotTaker {
     this.#newest = undefined;
     this.#grownBytes = 0;
     this.#grownWork = 0;
-    this.#peakDataBytes = this.#parts.applier.store.quota.usedBytes;
+    this.#peakDataBytes = this.#parts.applier.store.quota.neededBytes;
     this.#isSynchronized = true;
   }
 
@@ -337,7 +337,7 @@ export class SnapshotTaker {
       startedAtMs: nowMs,
       copies: new CopyAllowance(applier.store, this.#parts),
       dataBytes: applier.store.quota.usedBytes,
-      peakDataBytes: applier.store.quota.usedBytes,
+      peakDataBytes: applier.store.quota.neededBytes,
       tightFromBytes: undefined,
       grownBytes: this.#grownBytes,
       grownWork: this.#grownWork,

@@ -20,7 +20,7 @@ const RESTORE = `set -e
 trap 'rm -rf restored.unfinished; cat /dev/termination-log' EXIT
 exec 2>/dev/termination-log
 rm -rf restored.unfinished
-paxosctl restore --dir=restored.unfinished "$@"
+TMPDIR=. paxosctl restore --dir=restored.unfinished "$@"
 rm -rf restored
 mv restored.unfinished restored
 sync .
@@ -55,7 +55,7 @@ export function shardRestorePod(
       '--alone',
       ...givenOptions({ ...options, cluster, lineage, shard: input.spec.shardOf?.shard ?? 0, address }),
     ],
-    // A restore holds all data in memory.
+    // A restore holds the data as a replica does.
     resources: input.spec.resources,
   };
   const mounts = isDryRun ? [] : [claimMount(DATA_VOLUME, claimName(name, 0), false)];

@@ -46,7 +46,7 @@ function imposedLimit(observed: Observed): number | undefined {
 }
 
 function dataFinding(limit: number, { usage }: ReplicaReport): Finding | undefined {
-  if (usage.dataBytes <= safeQuotaOf(limit)) return undefined;
+  if ((usage.neededBytes ?? usage.dataBytes) <= safeQuotaOf(limit)) return undefined;
   const message = `the cluster holds more than the ${roundedQuantity(safeQuotaOf(limit))} of data that the memory limit of ${roundedQuantity(limit)} allows`;
   return { status: 'False', reason: LIMIT_BELOW_DATA, message };
 }
@@ -63,7 +63,7 @@ function quotaFinding({ limit, quota }: MemorySettings, { usage }: ReplicaReport
     const message = `no quota limits the data to the available memory, so writes can cause the pods to be OOM-killed. This cluster has older data, and is exempt from the memory budget. Set spec.engine.dataQuota to at most ${allowed()}, or run CONFIG SET enforce-memory-budget yes`;
     return { status: 'False', reason: 'QuotaNotEnforced', message };
   }
-  if (configured !== undefined && configured > safe) {
+  if (configured !== undefined && configured > Math.max(safe, usage.volumeQuotaBytes ?? 0)) {
     const field = quota === undefined ? 'maxmemory' : 'spec.engine.dataQuota';
     const message = `${field} is ${roundedQuantity(configured)}, but the cluster can hold only ${allowed()}. Raise spec.resources.limits.memory, or lower the quota`;
     return { status: 'False', reason: 'QuotaExceedsMemory', message };

@@ -15,7 +15,7 @@ const REFUSALS = {
   quota: {
     reason: 'QuotaReached',
     advice:
-      'Delete keys, set an eviction policy, or raise the quota: spec.engine.dataQuota or spec.databases if you have set one, and otherwise spec.resources.limits.memory',
+      'Delete keys, set an eviction policy for a cache, or raise the quota: spec.engine.dataQuota or spec.databases if you have set one, and otherwise spec.storage.size or spec.resources.limits.memory',
   },
   disk: { reason: 'DiskFull', advice: 'Raise spec.storage.size, or delete keys' },
   memory: { reason: 'MemoryLow', advice: 'If this recurs, raise spec.resources.limits.memory' },

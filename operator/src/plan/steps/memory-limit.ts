@@ -37,7 +37,12 @@ export function holdMemoryLimit({
   const recorded = reports.size === 0 ? status.usage : undefined;
   if (recorded !== undefined && recorded.memoryLimitBytes <= limit) return undefined;
   const safeBytes = safeQuotaOf(limit);
-  if (Math.max(recorded?.dataBytes ?? 0, ...usages.map(({ dataBytes }) => dataBytes)) > safeBytes) {
+  if (
+    Math.max(
+      recorded?.dataBytes ?? 0,
+      ...usages.map(({ dataBytes, neededBytes = dataBytes }) => neededBytes),
+    ) > safeBytes
+  ) {
     const kept =
       templateLimit === Infinity ? 'get no limit' : `keep their limit of ${roundedQuantity(templateLimit)}`;
     const message = `spec.resources.limits.memory is ${roundedQuantity(limit)}, which allows ${roundedQuantity(safeBytes)} of data, but the cluster holds more. The pods ${kept} until you raise the limit or delete data`;

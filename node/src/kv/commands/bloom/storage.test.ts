@@ -13,6 +13,7 @@ import { withLength } from '../../pages/entry-text.ts';
 import { setScriptMemory } from '../../state/script-memory.ts';
 import { Caller } from '../../testing/caller.ts';
 import type { ElementsReply } from '../internal/element-pages.ts';
+import { Store } from '../../store.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../wrappers/multi-exec.ts';
 import { chunksOf, converse, errorOf, numbers } from './testing/filter-calls.ts';
@@ -174,7 +175,7 @@ test('an addition is charged the same in a large filter as in a small one', () =
 });
 
 test('the data size of a filter is close to the memory of its pages', () => {
-  const caller = new Caller();
+  const caller = new Caller(new Store());
   caller.call('BF.RESERVE k 0.01 10000000');
   const counted = Number(caller.words('EVAL', "return redis.call('MEMORY', 'USAGE', 'k')", '0'));
   const ratio = counted / caller.store.storage.records.heap.capacityBytes;

@@ -9,7 +9,6 @@ import { parseDatabaseSettingName } from '../../state/database-settings.ts';
 import { QUOTA_SETTING } from '../../state/eviction-settings.ts';
 import { JSON_AND_SEARCH_SETTING } from '../../state/json-and-search.ts';
 import { managedSettingsOf, setManagedNames } from '../../state/managed-settings.ts';
-import { effectiveQuotaBytes } from '../../state/safe-quota.ts';
 import { findSetting, settingName, UNSET } from '../../state/settings.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 
@@ -76,7 +75,7 @@ function set(store: StoreScope, changes: Changes): Reply {
   const managed = managedSettingsOf(store.state.definitions);
   for (const [name, value] of changes) {
     if (!managed.has(name)) continue;
-    const isQuotaInEffect = name === QUOTA_SETTING && value === String(effectiveQuotaBytes(store.state));
+    const isQuotaInEffect = name === QUOTA_SETTING && value === String(store.quota.bytes);
     if (value !== managed.get(name) && !isQuotaInEffect) return configSetFailed(name, MANAGED);
     changes.delete(name);
   }

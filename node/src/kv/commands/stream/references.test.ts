@@ -26,9 +26,9 @@ function errorOf(reply: Reply): string {
 
 function workOf(line: string, groups: number, entries = 2): number {
   const client = withPending(entries, groups);
-  const before = client.store.work.total;
+  client.store.work.restartCount();
   client.call(line);
-  return client.store.work.total - before;
+  return client.store.work.counted;
 }
 
 const WITH_GROUPS = [

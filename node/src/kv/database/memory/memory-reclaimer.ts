@@ -1,13 +1,15 @@
 /**
  * Frees memory in small steps between commands: the copies of closed views and readers, the pages of deleted
  * collections, and slack in the heap. It never changes the state, so each replica runs it at its own pace.
- * In a shard, the same steps count the keys by hash slot.
+ * The same steps move values to disk, and in a shard count the keys by hash slot.
  */
 import { RECLAIMED_PER_TURN } from '../../limits.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
+import type { ColdMover } from './cold-mover.ts';
 import { MemoryReturn } from './memory-return.ts';
 import type { ChangeFeed } from '../changes/change-feed.ts';
 import type { Databases } from '../databases.ts';
+import type { Records } from '../records.ts';
 import type { DatabaseStorage } from '../storage.ts';
 
 /**
@@ -28,24 +30,29 @@ export class MemoryReclaimer {
   readonly #state: ClusterState;
   readonly #databases: Databases;
   readonly #changes: ChangeFeed;
+  readonly #mover: ColdMover | undefined;
   readonly #memoryReturn = new MemoryReturn();
 
-  constructor(state: ClusterState, databases: Databases, changes: ChangeFeed) {
+  constructor(state: ClusterState, databases: Databases, changes: ChangeFeed, mover: ColdMover | undefined) {
+    this.#mover = mover;
     this.#state = state;
     this.#databases = databases;
     this.#changes = changes;
   }
 
-  /**
-   * The memory of all records, including the copies for open views and the flushed records that they keep.
-   */
-  get takenBytes(): number {
-    let bytes = 0;
+  /** The records of all databases, and the flushed ones that open views keep. */
+  get allRecords(): Records[] {
+    const all: Records[] = [];
     for (const { storage } of this.#databases.all) {
-      for (const each of new Set([storage.records, ...storage.openViews.map((view) => view.records)]))
-        bytes += each.heap.capacityBytes + each.indexBytes;
+      const first = all.push(storage.records) - 1;
+      for (const { records } of storage.openViews) if (!all.includes(records, first)) all.push(records);
     }
-    return bytes;
+    return all;
+  }
+
+  /** The memory of `allRecords`, including the copies for open views. */
+  get takenBytes(): number {
+    return this.allRecords.reduce((sum, each) => sum + each.heap.capacityBytes + each.indexBytes, 0);
   }
 
   /**
@@ -56,13 +63,13 @@ export class MemoryReclaimer {
     const { all } = this.#databases;
     const slackBytes = Math.min(SLACK_BYTES_MAX, Math.floor((keptBytesMax ?? 0) * SLACK_SHARE));
     const pagesBytesMax = keptBytesMax === undefined ? undefined : keptBytesMax - slackBytes;
-    let hasMore = false;
+    let hasMore = this.#mover?.step() === true;
     let hasViews = false;
     let capacityBytes = 0;
     for (const { storage } of all) {
       // A database that has only been read needs nothing.
       if (
-        storage.records.heap.capacityBytes === 0 &&
+        storage.records.heap.capacityBytes + storage.records.heap.count === 0 &&
         storage.openViews.length + storage.closedViews.length === 0
       )
         continue;

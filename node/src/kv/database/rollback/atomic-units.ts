@@ -47,7 +47,7 @@ export class AtomicUnits implements AtomicUnitLimits {
   readonly #quota: Quota;
   #transaction: OpenTransaction | undefined;
   #isInScript = false;
-  /** The size of the data when the journal was opened, and the room that it had then (`Quota.roomBytes`). */
+  /** The size of the data when the journal was opened, and the room that it had then (`Quota.memoryRoomBytes`). */
   #freeDataBytes = 0;
   /** The size of all databases when the journal was opened. Definitions check the ceiling themselves. */
   #startBytes = 0;
@@ -269,7 +269,7 @@ export class AtomicUnits implements AtomicUnitLimits {
     const effectsMark = effects.mark();
     const journal = new UndoJournal(revision);
     databases.beginJournal(journal);
-    this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.roomBytes ?? 0);
+    this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.memoryRoomBytes ?? 0);
     this.#startBytes = databases.usedBytes;
     this.#ceiling = 'general';
     const deferred = changes.defer();

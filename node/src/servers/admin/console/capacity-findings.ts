@@ -54,7 +54,7 @@ export function quotaNearlyReached(view: ClusterView): Finding[] {
 export function safeQuotaNearlyReached(view: ClusterView): Finding[] {
   const { usage, data } = leadingStatus(view);
   const safeBytes = usage.safeQuotaBytes;
-  const isProtected = data.quotaBytes > 0 && data.quotaBytes <= safeBytes;
+  const isProtected = usage.budgetEnforced || (data.quotaBytes > 0 && data.quotaBytes <= safeBytes);
   if (safeBytes === 0 || isProtected || data.bytes < safeBytes * QUOTA_SHARE_NOTABLE) return [];
   return [
     {

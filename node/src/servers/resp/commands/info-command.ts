@@ -199,6 +199,19 @@ function clientsFields(server: ServerContext, _status: ReplicaStatus, details: R
   };
 }
 
+function dataFields(data: ReplicaStatus['data']): Fields {
+  return {
+    data_quota_configured: data.configuredQuotaBytes,
+    data_quota_safe: data.safeQuotaBytes,
+    data_quota_volume: data.volumeQuotaBytes,
+    data_resident: data.residentBytes,
+    data_cold: data.cold.liveBytes,
+    data_cold_files: data.cold.fileBytes,
+    data_cold_reads: data.cold.reads,
+    data_cold_wait_ms: Math.round(data.cold.waitedMs),
+  };
+}
+
 function memoryFields(
   server: ServerContext,
   status: ReplicaStatus,
@@ -228,8 +241,7 @@ function memoryFields(
     total_system_memory_human: megabytes(totalmem()),
     maxmemory: status.data.quotaBytes,
     maxmemory_human: megabytes(status.data.quotaBytes),
-    data_quota_configured: status.data.configuredQuotaBytes,
-    data_quota_safe: status.data.safeQuotaBytes,
+    ...dataFields(status.data),
     ...fragmentationFields(residentBytes, used),
     // Tools subtract this from `used_memory`, all of which counts towards `maxmemory`.
     mem_not_counted_for_evict: 0,

@@ -1,0 +1,34 @@
+/** Mutants of the code that keeps values on disk. */
+import type { Mutant } from './mutant.ts';
+
+/** The stores of the simulator are too small for a copy to outlive its run, or for such a value to be cold. */
+const TWIN_TEST = {
+  file: 'src/kv/heap/cold/cold-tier.test.ts',
+  name: 'replies, charges and snapshots do not depend on what is cold, with 0 bytes of memory',
+};
+
+export const COLD_DATA_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'records refer to values that the disk has refused',
+    file: 'src/kv/heap/cold/run-writer.ts',
+    replace: 'return !this.#hasFailed;',
+    by: 'return true;',
+    why: 'runs-outlive-readers: a full disk would lose values',
+  },
+  {
+    name: 'a copy does not keep the run of its cold value',
+    file: 'src/kv/heap/record-heap.ts',
+    replace: 'if (this.isCold(id)) this.#runs().hold(this.place, this.position);',
+    by: 'this.isCold(id);',
+    why: 'runs-outlive-readers: a snapshot would read a run that has been removed',
+    seenBy: TWIN_TEST,
+  },
+  {
+    name: 'a cold collection is changed in the cache',
+    file: 'src/kv/database/records.ts',
+    replace: 'heap.makeWritable(id);',
+    by: '',
+    why: 'SameState: the change would be lost with its block',
+    seenBy: TWIN_TEST,
+  },
+];

@@ -1,0 +1,141 @@
+/**
+ * Decides when the values of a store move to disk, and from which heap. Nothing moves while the data fits in
+ * the memory for data. Most steps run between commands. A command that outruns them takes steps itself, in
+ * proportion to the memory that it takes.
+ */
+import type { ColdTier } from '../../heap/cold/cold-tier.ts';
+import { emptySlabs, mergeRuns, type Move } from '../../heap/cold/moves.ts';
+import type { Runs } from '../../heap/cold/runs.ts';
+import type { ColdHost } from '../../heap/record-heap.ts';
+import { type Slab, UNIT } from '../../heap/slab.ts';
+import type { WorkMeter } from '../../metering/work-meter.ts';
+import type { Records } from '../records.ts';
+
+/** A read from the page cache takes about this long. Counting it makes a turn end in time. */
+const READ_WORK = 16;
+/** A command writes this many times what it takes, and looks at up to this many times as much for that. */
+const WRITTEN_PER_GROWN = 2;
+const VISITED_PER_GROWN = 8;
+/** The memory may exceed the data size by this factor: see `MemoryReclaimer`. */
+const MEMORY_TO_SIZE_MAX = 1.1;
+
+export interface MoverOwner {
+  readonly work: WorkMeter;
+  readonly quota: { readonly usedBytes: number };
+  readonly reclaimer: { readonly allRecords: readonly Records[]; readonly takenBytes: number };
+}
+
+interface Task {
+  readonly records: Records;
+  readonly move: Move;
+}
+
+export class ColdMover implements ColdHost {
+  readonly tier: ColdTier;
+  readonly #owner: MoverOwner;
+  #emptying: Task | undefined;
+  #merging: Task | undefined;
+  /** After the disk has refused a write, the memory must grow by this much before the next attempt. */
+  #pauseBytes = 0;
+
+  constructor(owner: MoverOwner, tier: ColdTier) {
+    this.#owner = owner;
+    this.tier = tier;
+  }
+
+  noteReads(count: number): void {
+    this.#owner.work.chargeLocally(count * READ_WORK);
+  }
+
+  /** Does one step between commands, and returns whether more remains. */
+  step(): boolean {
+    this.tier.tidy();
+    if (this.#limitBytes() === Infinity) return false;
+    for (const { heap } of this.#owner.reclaimer.allRecords) heap.thawWanted();
+    const isMerging = this.#merge();
+    return this.#empty() !== undefined || isMerging;
+  }
+
+  makeRoom(grownBytes: number): void {
+    // A replay has no turns.
+    this.tier.tidy();
+    this.#pauseBytes -= grownBytes;
+    const limitBytes = this.#limitBytes();
+    if (limitBytes === Infinity || this.#owner.reclaimer.takenBytes <= limitBytes + this.tier.runBytes / 2)
+      return;
+    let writtenBytes = 0;
+    for (let bytes = 0; bytes < VISITED_PER_GROWN * grownBytes; bytes += this.tier.stepBytes) {
+      this.#merge();
+      writtenBytes += this.#empty() ?? Infinity;
+      if (writtenBytes >= WRITTEN_PER_GROWN * grownBytes) return;
+    }
+  }
+
+  /** The memory that the records and their indexes may take before a run is begun. */
+  #limitBytes(): number {
+    const { shareBytes, bufferBytes, runBytes, figures } = this.tier;
+    if (this.#owner.quota.usedBytes > shareBytes) return shareBytes - bufferBytes - runBytes;
+    return figures.runs === 0 ? Infinity : MEMORY_TO_SIZE_MAX * shareBytes - bufferBytes - runBytes;
+  }
+
+  /** Takes a step in emptying old slabs, and returns the bytes written, or undefined if there is none to take. */
+  #empty(): number | undefined {
+    const task = (this.#emptying ??= this.#planEmptying());
+    if (task === undefined) return undefined;
+    const { done, value } = this.#advance(task);
+    if (done !== true) return value;
+    this.#emptying = undefined;
+    if (!value) this.#pauseBytes = this.tier.runBytes;
+    return value ? 0 : undefined;
+  }
+
+  /** The heap with the oldest slab empties its oldest ones. In the older half, records are marked when used. */
+  #planEmptying(): Task | undefined {
+    const { allRecords, takenBytes } = this.#owner.reclaimer;
+    if (takenBytes <= this.#limitBytes() || this.#pauseBytes > 0) return undefined;
+    const { runBytes } = this.tier;
+    const all = allRecords
+      .flatMap((records) => records.heap.unsettledSlabs.map((slab) => ({ records, slab })))
+      .toSorted((one, other) => one.slab.serial - other.slab.serial);
+    const totalBytes = all.reduce((sum, { slab }) => sum + slab.end * UNIT, 0);
+    const records = all[0]?.records;
+    // However much the keys take, the newest values stay.
+    if (records === undefined || totalBytes <= runBytes) return undefined;
+    const leaving: Slab[] = [];
+    let [coolingBytes, leavingBytes] = [0, 0];
+    for (const { records: owner, slab } of all) {
+      if (coolingBytes >= totalBytes / 2) break;
+      slab.isCooling = true;
+      coolingBytes += slab.end * UNIT;
+      if (owner !== records || leavingBytes >= runBytes) continue;
+      leaving.push(slab);
+      leavingBytes += slab.end * UNIT;
+    }
+    const { heap } = records;
+    return { records, move: emptySlabs(heap, heap.runs as Runs, leaving, (id) => records.firstPagesOf(id)) };
+  }
+
+  /** Takes a step in merging sparse runs, and returns whether there was one to take. */
+  #merge(): boolean {
+    const task = (this.#merging ??= this.#planMerging());
+    if (task === undefined) return false;
+    const { done, value } = this.#advance(task);
+    if (done === true) this.#merging = undefined;
+    if (value === false) task.records.heap.runs?.postponeReview();
+    return true;
+  }
+
+  #planMerging(): Task | undefined {
+    for (const records of this.#owner.reclaimer.allRecords) {
+      const runs = records.heap.runs as Runs;
+      const sparse = records.isRetired ? [] : runs.findSparse();
+      if (sparse.length > 0) return { records, move: mergeRuns(records.heap, runs, sparse) };
+    }
+    return undefined;
+  }
+
+  /** A task ends early if its records have been flushed. */
+  #advance({ records, move }: Task): IteratorResult<number, boolean> {
+    return this.#owner.reclaimer.allRecords.includes(records) ? move.next() : move.return(true);
+  }
+}

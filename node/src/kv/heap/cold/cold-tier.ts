@@ -1,0 +1,151 @@
+/**
+ * The files and the buffers for cold values, which all stores of a process share. Replicas differ in which
+ * values are cold, so no reply, charge or digest may depend on that. See docs/internals/cold-data.md.
+ */
+import { crc32 } from 'node:zlib';
+import { Slab, UNIT } from '../slab.ts';
+import { BlockCache } from './block-cache.ts';
+import { BLOCK_BYTES_MAX, blockOf, offsetOf, REVISION_BYTES, type Run, type RunFiles } from './run.ts';
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+
+/** The shares of the memory for data. A reader in key order needs one cached block for each run. */
+const CACHE_SHARE = 1 / 10;
+const RUN_SHARE = 1 / 20;
+const CACHE_BYTES_MAX = 1024 * MIB;
+/** The keys of a run are sorted in one step. */
+const RUN_BYTES_MAX = 16 * MIB;
+/** A page stays valid while the next seven blocks are read, as `SequenceCursor` requires. */
+const CACHED_BLOCKS_MIN = 32;
+/** A leaf with several entries always lies in one block. */
+const LONG_BLOCK_BYTES_MIN = 16 * KIB;
+
+export interface ColdFigures {
+  runs: number;
+  /** The size of the runs, and of the values in them that are still needed. */
+  fileBytes: number;
+  liveBytes: number;
+  reads: number;
+  /** The time that the reads have taken. Whoever has a clock adds to it. */
+  waitedMs: number;
+  writtenBytes: number;
+}
+
+export const NOTHING_COLD: Readonly<ColdFigures> = {
+  runs: 0,
+  fileBytes: 0,
+  liveBytes: 0,
+  reads: 0,
+  waitedMs: 0,
+  writtenBytes: 0,
+};
+
+export class ColdTier {
+  readonly files: RunFiles;
+  readonly figures: ColdFigures = { ...NOTHING_COLD };
+  /** A block ends with the value that reaches this size. */
+  readonly blockBytes: number;
+  /** A value that is longer than this is divided into blocks of this size. */
+  readonly longBlockBytes: number;
+  /** How much is moved to disk at a time. */
+  readonly stepBytes: number;
+  /** See `locate`. */
+  start = 0;
+  hasMissed = false;
+  readonly #memory: { readonly dataBytes: number };
+  readonly #cache = new BlockCache((run, block, target) => this.#read(run, block, target));
+  #stage: Slab | undefined;
+  /** The divided value that was located last, and those of its blocks that are in `#long`. */
+  #divided: { readonly run: Run; readonly block: number; readonly loaded: Set<number> } | undefined;
+  #long = Slab.ofBytes(0);
+  /** Each removes the runs of a heap that has been replaced, and returns false while that is still read. */
+  readonly #removals = new Set<() => boolean>();
+
+  /** `memory` may change. */
+  constructor(files: RunFiles, memory: { readonly dataBytes: number }, blockBytes = BLOCK_BYTES_MAX) {
+    this.files = files;
+    this.#memory = memory;
+    this.blockBytes = blockBytes;
+    this.longBlockBytes = Math.max(LONG_BLOCK_BYTES_MIN, 4 * blockBytes);
+    this.stepBytes = 8 * blockBytes;
+  }
+
+  /** The memory for the records of a store, their indexes, and the buffers of this class. */
+  get shareBytes(): number {
+    return this.#memory.dataBytes;
+  }
+
+  get runBytes(): number {
+    return Math.max(this.stepBytes, Math.min(RUN_BYTES_MAX, this.shareBytes * RUN_SHARE));
+  }
+
+  get bufferBytes(): number {
+    return this.#cacheBytes() + this.#long.units * UNIT;
+  }
+
+  #cacheBytes(): number {
+    const blocks = Math.min(CACHE_BYTES_MAX, this.shareBytes * CACHE_SHARE) / this.longBlockBytes;
+    return Math.max(CACHED_BLOCKS_MIN, Math.floor(blocks)) * this.longBlockBytes;
+  }
+
+  /** Collects the blocks of one write. */
+  get stage(): Slab {
+    return (this.#stage ??= Slab.ofBytes(this.stepBytes + this.longBlockBytes));
+  }
+
+  removeLater(removal: () => boolean): void {
+    this.#removals.add(removal);
+  }
+
+  /** Frees what is no longer needed. It invalidates the result of `locate`. */
+  tidy(): void {
+    if (this.#removals.size > 0)
+      for (const removal of this.#removals) if (removal()) this.#removals.delete(removal);
+    const wantedBytes = this.figures.runs === 0 ? 0 : this.#cacheBytes();
+    if (this.#cache.bytes === 0 || this.#cache.bytes === wantedBytes) return;
+    this.#cache.resize(wantedBytes);
+    this.#long = Slab.ofBytes(0);
+    this.#divided = undefined;
+  }
+
+  /**
+   * Returns a buffer in which the value begins at `start`, after its revision. The buffer must not be changed.
+   * Of a divided value, only the bytes in [from, to) are valid, and only until another one is located.
+   */
+  locate(run: Run, place: number, position: number, from: number, to: number): Slab {
+    if (this.#cache.bytes === 0) this.#cache.resize(this.#cacheBytes());
+    const bytes = REVISION_BYTES + run.lengthOf(place, position);
+    if (bytes > this.longBlockBytes) return this.#locateDivided(run, blockOf(place), bytes, from, to);
+    this.start = this.#cache.load(run, blockOf(place)) + offsetOf(position) + REVISION_BYTES;
+    this.hasMissed = this.#cache.hasMissed;
+    return this.#cache.ring;
+  }
+
+  #locateDivided(run: Run, block: number, bytes: number, from: number, to: number): Slab {
+    if (this.#divided?.run !== run || this.#divided.block !== block) {
+      this.#divided = { run, block, loaded: new Set() };
+      // The margin keeps ever longer values from allocating a buffer each.
+      if (this.#long.units * UNIT < bytes) this.#long = Slab.ofBytes(bytes + bytes / 8);
+    }
+    const { loaded } = this.#divided;
+    const size = this.longBlockBytes;
+    const end = Math.min(bytes, REVISION_BYTES + to);
+    for (let index = Math.floor((REVISION_BYTES + from) / size); index * size < end; index += 1) {
+      if (loaded.has(index)) continue;
+      this.#read(run, block + index, this.#long.range(index * size, Math.min(size, bytes - index * size)));
+      loaded.add(index);
+    }
+    this.start = REVISION_BYTES;
+    this.hasMissed = false;
+    return this.#long;
+  }
+
+  #read(run: Run, block: number, target: Uint8Array): void {
+    const offset = run.startOf(block);
+    run.file.read(offset, target);
+    this.figures.reads += 1;
+    if (crc32(target) !== run.checksums[block])
+      this.files.damaged(`the block at byte ${offset} does not match its checksum`);
+  }
+}
