@@ -18,7 +18,7 @@ function tests(folder: string, names: readonly string[]): string {
 
 const DURABILITY = [
   tests('durability', ['bootstrap', 'exactly-once', 'full-disk', 'kill', 'restart', 'whole-transactions']),
-  tests('durability', ['damaged-files', 'divergence', 'file-repair', 'old-copies']),
+  tests('durability', ['cold-data', 'damaged-files', 'divergence', 'file-repair', 'old-copies']),
   tests('paxosctl', ['archive/restore']),
   tests('local', ['start']),
   tests('load', ['transaction-replies']),

@@ -5,11 +5,15 @@
  *     PAXOSKV_TEST_BACKLOG_LIMIT_MIB=512 PAXOSKV_TEST_VOLUME_MIB=10240 npm test -- test/memory/backlog
  */
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
+import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
+import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
+import { PROGRAM } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
-import { reasonToSkip } from './testing/cgroup.ts';
+import { MemoryCgroup, reasonToSkip } from './testing/cgroup.ts';
 import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
 
 const MIB = 1024 * 1024;
@@ -58,6 +62,25 @@ async function dequeue(client: Redis, first: number): Promise<void> {
   await client.del(...numbers.map(keyOf));
 }
 
+/** A backup has every job, and restoring it takes no more memory than a replica has. */
+async function restoresWithinLimit(
+  t: TestContext,
+
+  { replicas }: LimitedCluster,
+  jobs: number,
+) {
+  const directory = temporaryDirectory(t, 'backlog');
+  const group = new MemoryCgroup(`paxoskv-${process.pid}-restore`, LIMIT_MIB * MIB);
+  t.after(() => group.remove());
+  const paxosctl = (...args: string[]) => {
+    const [file = '', ...rest] = group.enclose([process.execPath, PROGRAM, ...args]);
+    return promisify(execFile)(file, rest, { cwd: directory, env: { ...process.env, TMPDIR: directory } });
+  };
+  await paxosctl('backup', 'backup', `--endpoints=127.0.0.1:${replicas[1]?.addresses.adminPort}`);
+  const { stdout, stderr } = await paxosctl('restore', 'backup', '--dir=restored', '--address=127.0.0.1');
+  assert.match((stdout + stderr).replaceAll(',', ''), new RegExp(`\\b${jobs + 1} keys`));
+}
+
 test(
   'a queue fills its volume quota, reaches a replica that was down, and drains',
   { skip: reasonToSkip() },
@@ -92,6 +115,8 @@ test(
     cluster.restart(0);
     await until('the restarted replica serves', () => isServing(producer));
     for (const client of clients) assert((await figure(client, 'data_cold')) > QUOTA_BYTES / 2);
+
+    await restoresWithinLimit(t, cluster, jobs);
 
     for (let first = 0; first < jobs; first += BATCH) await dequeue(worker, first);
     for (const client of clients) {

@@ -51,6 +51,7 @@ test('docs/reference/logs.md lists the events of a replica', () => {
     'cannot-listen',
     'refused-directory',
     'directory-unavailable',
+    'cold-data-damaged',
     'disk-failed',
     'liveness-failed',
     'memory-too-small',

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts';
 
 /** The stores of the simulator are too small for a copy to outlive its run, or for such a value to be cold. */
 const TWIN_TEST = {
-  file: 'src/kv/heap/cold/cold-tier.test.ts',
+  file: 'simulation/model/cold-store.test.ts',
   name: 'replies, charges and snapshots do not depend on what is cold, with 0 bytes of memory',
 };
 

@@ -1,13 +1,13 @@
 /** A store that keeps its values on disk must be indistinguishable from one that keeps them in memory. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Random } from '../../../../simulation/random.ts';
-import { snapshotOf } from '../../../storage/snapshot/format/testing/store-snapshots.ts';
-import { SnapshotRestore } from '../../../storage/snapshot/restore.ts';
-import { Store } from '../../store.ts';
-import { Caller } from '../../testing/caller.ts';
-import { ColdTier } from './cold-tier.ts';
-import { MemoryRuns, tinyTier } from './testing/memory-runs.ts';
+import { snapshotOf } from '../../src/storage/snapshot/format/testing/store-snapshots.ts';
+import { SnapshotRestore } from '../../src/storage/snapshot/restore.ts';
+import { Store } from '../../src/kv/store.ts';
+import { Caller } from '../../src/kv/testing/caller.ts';
+import { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
+import { MemoryRuns, tinyTier } from '../../src/kv/heap/cold/testing/memory-runs.ts';
+import { Random } from '../random.ts';
 
 const MIB = 1024 * 1024;
 const OPERATIONS = Number(process.env['PAXOSKV_TEST_OPERATIONS'] ?? 6_000);
