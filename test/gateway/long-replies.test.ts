@@ -5,6 +5,7 @@ import { poll } from '../testing/poll.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
 import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
 import { askOnce, RespConnection } from '../testing/resp-connection.ts';
+import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { LossyLinks } from './testing/lossy-links.ts';
 
 /** With this limit, the cluster keeps replies of up to 10.7 MiB. */
@@ -49,6 +50,31 @@ test('a gateway runs them once and in order', async (t) => {
 
   await cluster.kill(await cluster.leader());
   assert.equal(await worker.ask('LLEN', 'q'), ':0\r\n');
+});
+
+test('a pipeline that uses several shards at once gets such a reply in its place', async (t) => {
+  const cluster = await ShardedCluster.start(t, SMALL);
+  const gateway = await RealGateway.start([cluster.address(0).redisPort], { t });
+  await gateway.reaches(2, 'replicas', 'serving');
+  const client = await RespConnection.open(gateway.port);
+  t.after(() => client.close());
+  await client.ask('CONFIG', 'SET', 'pipeline-order', 'slot');
+  // The hash slots of a and b belong to different shards.
+  for (const tag of ['{a}', '{b}']) await client.ask('RPUSH', `${tag}q`, JOB, 'next');
+  const pops = [
+    ['LPOP', '{a}q'],
+    ['LPOP', '{b}q'],
+  ];
+  const all = await client.pipeline([['INCR', 'a'], ['INCR', 'b'], ...pops, ['INCR', 'a'], ...pops]);
+  assert.deepEqual(brief(all), [
+    ':1\r\n',
+    ':1\r\n',
+    'JOB',
+    'JOB',
+    ':2\r\n',
+    '$4\r\nnext\r\n',
+    '$4\r\nnext\r\n',
+  ]);
 });
 
 test('a planned restart loses no such reply', async (t) => {
