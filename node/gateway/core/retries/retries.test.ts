@@ -164,6 +164,19 @@ test('after a pause of the gateway, a retry is recognized although it is read be
   assert.deepEqual([bench.inputOf(1), bench.inputOf(2)], [INCR, '<ECHO>']);
 });
 
+test('after a pause of the gateway, a retry is recognized although the first attempt is answered before any tick', () => {
+  let unreadMs = 0;
+  const bench = new Bench({ unreadMs: () => unreadMs });
+  const first = bench.connect(INCR);
+  unreadMs = TIMEOUT_MS;
+  bench.replicas[0].send(1, ':1\r\n', INCR.length);
+  bench.connect(INCR);
+  first.connection.closed();
+  unreadMs = 0;
+  bench.pass(200);
+  assert.equal(bench.inputOf(2), '<ECHO>');
+});
+
 test('the retry of a pop is refused only if its elements do not return', () => {
   const bench = new Bench();
   bench.report({ version: 8 });

@@ -110,7 +110,8 @@ export class RetryGuard {
   }
 
   noteReply(): void {
-    if (this.#isLate()) this.#lateTicks = LATE_REPLY_TICKS;
+    // After a pause, a reply can come before the tick that notices it.
+    if (this.#isLate() || this.#context.followsPause()) this.#lateTicks = LATE_REPLY_TICKS;
     this.waitedMs = 0;
     this.#hasPaused = false;
   }
