@@ -72,6 +72,7 @@ export class Workload {
   readonly #pushed: string[] = [];
   readonly #popped = new Map<string, Connection>();
   /** The pops with an unknown outcome in a version that may drop their jobs. */
+  #repeatedJobs = 0;
   #unprotectedPops = 0;
 
   constructor(random: Random, world: World, scope: KeyScope) {
@@ -370,11 +371,19 @@ export class Workload {
     });
   }
 
-  /** A job returns if the process that has delivered it ends before it has said so. */
+  /**
+   * A job returns if the process that has delivered it ends before it has said so, or if a handover stops waiting for that.
+   */
   #notePopped(connection: Connection, text: string): void {
     const job = `${connection.branch}:${text}`;
-    if (this.#popped.get(job)?.isOpen === true)
-      throw new Violation(`ExactlyOnce: job ${job} was delivered twice`);
+    const first = this.#popped.get(job);
+    if (first?.isOpen === true) {
+      const requeued = [first, connection].map(
+        ({ replica }) => replica.applier.store.tallies.poppedElements.requeued,
+      );
+      if ((this.#repeatedJobs += 1) > Math.max(...requeued))
+        throw new Violation(`ExactlyOnce: job ${job} was delivered twice`);
+    }
     this.#popped.set(job, connection);
   }
 }
