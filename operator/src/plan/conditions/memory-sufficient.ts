@@ -63,9 +63,14 @@ function quotaFinding({ limit, quota }: MemorySettings, { usage }: ReplicaReport
     const message = `no quota limits the data to the available memory, so writes can cause the pods to be OOM-killed. This cluster has older data, and is exempt from the memory budget. Set spec.engine.dataQuota to at most ${allowed()}, or run CONFIG SET enforce-memory-budget yes`;
     return { status: 'False', reason: 'QuotaNotEnforced', message };
   }
-  if (configured !== undefined && configured > Math.max(safe, usage.volumeQuotaBytes ?? 0)) {
+  const volumeBytes = usage.volumeQuotaBytes ?? 0;
+  if (configured !== undefined && configured > Math.max(safe, volumeBytes)) {
     const field = quota === undefined ? 'maxmemory' : 'spec.engine.dataQuota';
-    const message = `${field} is ${roundedQuantity(configured)}, but the cluster can hold only ${allowed()}. Raise spec.resources.limits.memory, or lower the quota`;
+    const limited =
+      volumeBytes > safe
+        ? `the ${roundedQuantity(volumeBytes)} of data that its volumes allow. Raise spec.storage.size`
+        : `${allowed()}. Raise spec.resources.limits.memory`;
+    const message = `${field} is ${roundedQuantity(configured)}, but the cluster can hold only ${limited}, or lower the quota`;
     return { status: 'False', reason: 'QuotaExceedsMemory', message };
   }
   return limit === undefined
