@@ -71,8 +71,8 @@ export class Workload {
   /** The jobs whose push was acknowledged, and those that were popped, each prefixed with its branch. */
   readonly #pushed: string[] = [];
   readonly #popped = new Map<string, Connection>();
-  /** The pops with an unknown outcome in a version that may drop their jobs. */
   #repeatedJobs = 0;
+  /** The pops with an unknown outcome in a version that may drop their jobs. */
   #unprotectedPops = 0;
 
   constructor(random: Random, world: World, scope: KeyScope) {
