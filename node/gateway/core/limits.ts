@@ -88,6 +88,9 @@ export const SUSPECT_TICKS = 2;
 /** This much of a pipeline is kept after it has been answered, because its client would retry all of it. */
 export const PIPELINE_BYTES_MAX = 4096 * KIB;
 
+/** This much is kept even while memory is scarce. */
+export const SHORT_PIPELINE_BYTES_MAX = 4 * KIB;
+
 /** Input that keeps arriving for longer without a break is no pipeline, but the requests of many callers. */
 export const PIPELINE_TICKS_MAX = 100;
 

@@ -268,6 +268,17 @@ test('a gateway that has read nothing for lack of memory treats that time like a
   assert.deepEqual([bench.inputOf(2), bench.inputOf(3)], [INCR, '<ECHO>']);
 });
 
+test('a late reply that its client has not read is remembered although memory is scarce', () => {
+  const bench = new Bench();
+  const first = bench.connect(INCR);
+  bench.connect('x'.repeat(bench.gateway.budget.limitBytes / 2));
+  bench.pass(TIMEOUT_MS);
+  assert.ok(bench.gateway.budget.isScarce);
+  bench.replicas[0].send(1, ':1\r\n', INCR.length);
+  first.connection.closed();
+  assert.equal(bench.retry(INCR), '<ECHO>');
+});
+
 test('a write may be retried if the replica has ended its idle connection instead of resuming it', () => {
   const bench = new Bench();
   const [first, second] = bench.replicas;

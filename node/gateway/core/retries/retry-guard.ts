@@ -12,6 +12,7 @@ import {
   PIPELINE_BYTES_MAX,
   PIPELINE_TICKS_MAX,
   RETRY_WAIT_MS,
+  SHORT_PIPELINE_BYTES_MAX,
   SUSPECT_TICKS,
   TICK_MS,
 } from '../limits.ts';
@@ -116,9 +117,11 @@ export class RetryGuard {
     this.#hasPaused = false;
   }
 
-  /** Frees the pipeline if no retry can need it any more, or if its memory is needed. */
+  /** Frees the pipeline if no retry can need it any more, or if it is long and its memory is needed. */
   trim(): void {
-    if ((this.#lateTicks === 0 && this.#isIdle()) || this.#context.budget.isScarce) this.#pipeline.clear();
+    if (this.#lateTicks > 0) return;
+    const isCostly = this.#context.budget.isScarce && this.#pipeline.memoryBytes > SHORT_PIPELINE_BYTES_MAX;
+    if (isCostly || this.#isIdle()) this.#pipeline.clear();
   }
 
   /** Returns the input that may be sent. */
