@@ -22,6 +22,8 @@ interface Pipeline {
   readonly keys: readonly (string | undefined)[];
   /** The connections of the attempts that have failed. */
   readonly failed: ConnectionRecord[];
+  /** Set if a failed attempt got an error for a full disk. The gateway takes every answered write as executed. */
+  hasMetFullDisk?: true;
 }
 
 export class RetryingClient {
@@ -92,6 +94,7 @@ export class RetryingClient {
       this.#disconnect();
       this.#world.count('write retried');
       pipeline.failed.push(record);
+      if (JSON.stringify(replies).includes('MISCONF')) pipeline.hasMetFullDisk = true;
       time.schedule(BACKOFF_MS, () => this.#attempt(pipeline));
     };
     this.#receive = (reply) => {
@@ -106,7 +109,10 @@ export class RetryingClient {
   }
 
   /** Returns the pipeline that checks whether the refused writes had run, if that must be so. */
-  #check({ requests, keys, failed }: Pipeline, replies: readonly Value[]): Pipeline | undefined {
+  #check(
+    { requests, keys, failed, hasMetFullDisk }: Pipeline,
+    replies: readonly Value[],
+  ): Pipeline | undefined {
     const refused: string[] = [];
     for (const [index, reply] of replies.entries()) {
       const key = keys[index];
@@ -123,7 +129,7 @@ export class RetryingClient {
     }
     // The gateway learns what has run unless it loses the connection for another reason too.
     const isCertain = failed.every(({ end }) => end?.reason === 'application' && end.detail === CLOSED);
-    if (refused.length === 0 || !isCertain) return undefined;
+    if (refused.length === 0 || !isCertain || hasMetFullDisk === true) return undefined;
     return { requests: refused.map((key) => ['GET', key]), keys: [], failed: [] };
   }
 
