@@ -22,8 +22,8 @@ interface Pipeline {
   readonly keys: readonly (string | undefined)[];
   /** The connections of the attempts that have failed. */
   readonly failed: ConnectionRecord[];
-  /** Set if a failed attempt got an error for a full disk. The gateway takes every answered write as executed. */
-  hasMetFullDisk?: true;
+  /** The gateway takes a write as executed if it got an error, or stays undecided for the quorum timeout. */
+  mayBeRefusedInVain?: true;
 }
 
 export class RetryingClient {
@@ -94,7 +94,10 @@ export class RetryingClient {
       this.#disconnect();
       this.#world.count('write retried');
       pipeline.failed.push(record);
-      if (JSON.stringify(replies).includes('MISCONF')) pipeline.hasMetFullDisk = true;
+      if (JSON.stringify(replies).includes('MISCONF')) pipeline.mayBeRefusedInVain = true;
+      time.schedule(options.quorumTimeoutMs, () => {
+        if (record.end === undefined) pipeline.mayBeRefusedInVain = true;
+      });
       time.schedule(BACKOFF_MS, () => this.#attempt(pipeline));
     };
     this.#receive = (reply) => {
@@ -110,7 +113,7 @@ export class RetryingClient {
 
   /** Returns the pipeline that checks whether the refused writes had run, if that must be so. */
   #check(
-    { requests, keys, failed, hasMetFullDisk }: Pipeline,
+    { requests, keys, failed, mayBeRefusedInVain }: Pipeline,
     replies: readonly Value[],
   ): Pipeline | undefined {
     const refused: string[] = [];
@@ -129,7 +132,7 @@ export class RetryingClient {
     }
     // The gateway learns what has run unless it loses the connection for another reason too.
     const isCertain = failed.every(({ end }) => end?.reason === 'application' && end.detail === CLOSED);
-    if (refused.length === 0 || !isCertain || hasMetFullDisk === true) return undefined;
+    if (refused.length === 0 || !isCertain || mayBeRefusedInVain === true) return undefined;
     return { requests: refused.map((key) => ['GET', key]), keys: [], failed: [] };
   }
 
