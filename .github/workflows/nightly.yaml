@@ -25,6 +25,7 @@ jobs:
           - check unfinished-upgrade
           - check programs sharded-programs search-programs restarts exactly-once sentinel scale superset
           - check alerts memory containers kubernetes
+          - check backlog
           - check demo
           - check e2e
           - check soak endurance

@@ -7,6 +7,8 @@ import type { Stage } from '../stages/stage.ts';
 import { area, KUBERNETES, LANGUAGES, long, programs, simulate, TEST } from './stage-parts.ts';
 
 const IMPORTS = 'test/paxosctl/migration test/paxosctl/redis-files';
+/** Replicas with a memory limit of 512Mi and volumes of 20Gi. */
+const FULL_BACKLOG = 'PAXOSKV_TEST_BACKLOG_LIMIT_MIB=512 PAXOSKV_TEST_VOLUME_MIB=20480';
 
 /** Runs the long suite in the folder of `test/` that has the name of the stage. */
 function suite(name: string, ...needs: readonly Requirement[]): Stage {
@@ -113,7 +115,14 @@ export const LONG_STAGES: readonly Stage[] = [
     commands: [`${TEST} monitoring/alerts/`, long('alerts/')],
     needs: ['git history', 'openssl', 'prometheus', 'root'],
   },
-  suite('memory', 'cgroups'),
+  suite('memory', 'cgroups', 'sidekiq'),
+  {
+    name: 'backlog',
+    commands: [
+      `${FULL_BACKLOG} PAXOSKV_TEST_SIDEKIQ_MIB=5120 PAXOSKV_TEST_BULLMQ_JOBS=800000 ${long('memory/job-queues')}`,
+    ],
+    needs: ['cgroups', 'sidekiq'],
+  },
   suite('containers', 'docker'),
   suite('demo', 'chromium', 'docker'),
   {

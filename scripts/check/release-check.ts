@@ -88,7 +88,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
       'PAXOSKV_TEST_THOROUGH=0 npm test -- test/load/',
       `PAXOSKV_TEST_LIMITS_MIB=256 PAXOSKV_TEST_LOAD_SECONDS=5 ${long('memory/')}`,
     ],
-    needs: ['cgroups', 'redis'],
+    needs: ['cgroups', 'redis', 'sidekiq'],
   },
   {
     name: 'applications',

@@ -1,5 +1,6 @@
 /** Three replicas, started as the image starts them, each in a memory cgroup of its own. */
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePortBase } from '../../../node/local/free-ports.ts';
@@ -76,6 +77,13 @@ export class LimitedCluster {
   restart(index: number): void {
     const replica = this.replicas[index];
     replica?.child.start(replica.command);
+  }
+
+  /** Kills a replica, and starts a new one with an empty directory at its address. */
+  async replaceDisk(index: number): Promise<void> {
+    await this.replicas[index]?.child.kill();
+    await rm(path.join(this.#directory, String(index)), { recursive: true });
+    this.restart(index);
   }
 
   /** Throws if a replica has exited. */
