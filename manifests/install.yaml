@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: cfcf4297153c848a4d437c6fe54f780dc989d5a59d0cba1a50c966037da9160e
+# sha256 of the chart's files: 2c4d3b4b9d0d032cb4d2633babfe73b42eb0e6edd013925fdd7ac2d88132f0fe
 ---
 apiVersion: v1
 kind: Namespace
@@ -4984,6 +4984,24 @@ spec:
                   properties:
                     dataBytes:
                       description: The size of the data, as the quota counts it.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    residentBytes:
+                      description: The memory that the data takes, in the replica where it takes most.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    coldBytes:
+                      description: The size of the values that are on disk instead, in the replica that has most there.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    coldWaitSeconds:
+                      description: The longest time that a replica has spent waiting for such values since it started.
                       type: integer
                       format: int64
                       minimum: 0

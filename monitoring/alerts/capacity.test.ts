@@ -1,6 +1,7 @@
 import {
   type AlertCase,
   CLUSTER_LABELS,
+  type Course,
   ofReplica,
   REPLICA_LABELS,
   testAlerts,
@@ -49,6 +50,23 @@ function exemptCase(quotaBytes: number): AlertCase {
   };
 }
 
+function fillingCase(below: Course): AlertCase {
+  const fault = { is: { perMinute: MIB, from: 403 * MIB } };
+  return {
+    name: 'PaxosKVQuotaFills',
+    series: [
+      leads,
+      quota,
+      { series: ofReplica(0, 'paxoskv_data_bytes'), well: 400 * MIB, fault, below: { is: below } },
+      { series: ofReplica(0, 'paxoskv_data_evictable_bytes'), well: 0 },
+    ],
+    labels: CLUSTER_LABELS,
+    summary: 'The data of shop/demo-peers will reach its quota within hours',
+    description:
+      'At the present rate of growth, the data quota will be full in 9.2 hours. The cluster then refuses writes that add data.',
+  };
+}
+
 testAlerts('capacity', [
   diskCase({ sizeMib: 100_000, dataMib: 0, faultFreeMib: 14_034, belowFreeMib: 15_100 }),
   // Writes stop on these volumes while 17% and 23% are still free.
@@ -68,6 +86,9 @@ testAlerts('capacity', [
     description:
       'Either the leader or too many followers have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.',
   },
+  fillingCase({ perMinute: 0.75 * MIB, from: 400 * MIB }),
+  // The same growth does not fire the alert while little of the quota is used.
+  fillingCase({ perMinute: 2 * MIB, from: 100 * MIB }),
   {
     name: 'PaxosKVQuotaNearlyReached',
     series: [

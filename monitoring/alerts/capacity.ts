@@ -32,6 +32,17 @@ export const CAPACITY_ALERTS: readonly Alert[] = [
       'Either the leader or too many followers have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.',
   },
   {
+    name: 'PaxosKVQuotaFills',
+    severity: 'warning',
+    for: '15m',
+    // The range is shorter than `for`, so that an import or a lower quota does not fire the alert. Below a
+    // quarter of the quota, a growing queue is usually a batch of jobs that will drain.
+    expr: '(1 - (paxoskv:data_quota:ratio > 0.25 < 1)) / (deriv(paxoskv:data_quota:ratio[10m]) > 0) / 3600 < 12',
+    summary: `The data of ${CLUSTER} will reach its quota within hours`,
+    description:
+      'At the present rate of growth, the data quota will be full in {{ $value | printf "%.1f" }} hours. The cluster then refuses writes that add data.',
+  },
+  {
     name: 'PaxosKVQuotaNearlyReached',
     severity: 'warning',
     for: '10m',

@@ -38,6 +38,21 @@ testAlerts('latency', [
       'The current write to the log has taken 42s so far. Until it completes, the replica accepts no writes, and the cluster tolerates one fewer failure.',
   },
   {
+    name: 'PaxosKVWaitsForColdData',
+    series: [
+      {
+        series: ofReplica(0, 'paxoskv_data_cold_wait_seconds_total'),
+        well: { perMinute: 1 },
+        fault: { is: { perMinute: 18 } },
+        below: { is: { perMinute: 14 } },
+      },
+    ],
+    labels: REPLICA_LABELS,
+    summary: 'demo-0 of shop/demo-peers often waits for values on its disk',
+    description:
+      'The replica spends 30% of its time waiting for values that are not in memory, and serves no client meanwhile.',
+  },
+  {
     name: 'PaxosKVSlowRounds',
     series: histogram('paxoskv_round_duration_seconds', '0.2', '0.5'),
     labels: REPLICA_LABELS,

@@ -21,6 +21,15 @@ export const LATENCY_ALERTS: readonly Alert[] = [
       'The current write to the log has taken {{ $value | humanizeDuration }} so far. Until it completes, the replica accepts no writes, and the cluster tolerates one fewer failure.',
   },
   {
+    name: 'PaxosKVWaitsForColdData',
+    severity: 'warning',
+    for: '15m',
+    expr: 'rate(paxoskv_data_cold_wait_seconds_total[5m]) > 0.25',
+    summary: `${REPLICA} often waits for values on its disk`,
+    description:
+      'The replica spends {{ $value | humanizePercentage }} of its time waiting for values that are not in memory, and serves no client meanwhile.',
+  },
+  {
     name: 'PaxosKVSlowRounds',
     severity: 'warning',
     for: '10m',

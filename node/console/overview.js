@@ -1,6 +1,6 @@
 /** Key figures of the cluster: role, leader, ballot, voters, data. */
 import { byId, make, setText } from './elements.js';
-import { counted, grouped, size } from './numbers.js';
+import { counted, grouped, lapse, size } from './numbers.js';
 
 /** @import {FeedMessage} from '../src/servers/admin/console/feed-message.ts' */
 
@@ -116,7 +116,9 @@ function quotaText(frame) {
   const quota = data.quotaBytes === 0 ? 'no quota' : `quota: ${size(data.quotaBytes)}`;
   const isExempt = !usage.budgetEnforced && usage.safeQuotaBytes > 0;
   if (isExempt) return `${quota}; safe: ${size(usage.safeQuotaBytes)}`;
-  return usage.coldBytes ? `${quota}; on disk: ${size(usage.coldBytes)}` : quota;
+  const { residentBytes = 0, coldBytes = 0, coldWaitedMs = 0 } = usage;
+  if (coldBytes === 0) return quota;
+  return `${quota}; in memory: ${size(residentBytes)}; on disk: ${size(coldBytes)}; waited for reads: ${lapse(coldWaitedMs)}`;
 }
 
 /** @param {string} ballot */

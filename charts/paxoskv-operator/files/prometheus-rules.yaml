@@ -162,6 +162,16 @@ groups:
           description: Either the leader or too many followers have no disk space for the log. Reads and deletes still work. Writes resume as soon as there is space.
           runbook: 'Read docs/runbooks/PaxosKVWritesStoppedByDisk.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVWritesStoppedByDisk.md"'
           runbook_url: docs/runbooks/PaxosKVWritesStoppedByDisk.md
+      - alert: PaxosKVQuotaFills
+        expr: (1 - (paxoskv:data_quota:ratio > 0.25 < 1)) / (deriv(paxoskv:data_quota:ratio[10m]) > 0) / 3600 < 12
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The data of {{ $labels.namespace }}/{{ $labels.job }} will reach its quota within hours
+          description: At the present rate of growth, the data quota will be full in {{ $value | printf "%.1f" }} hours. The cluster then refuses writes that add data.
+          runbook: 'Read docs/runbooks/PaxosKVQuotaFills.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVQuotaFills.md"'
+          runbook_url: docs/runbooks/PaxosKVQuotaFills.md
       - alert: PaxosKVQuotaNearlyReached
         expr: paxoskv:data_quota:ratio > 0.85 and paxoskv:data_quota:ratio < 1
         for: 10m
@@ -252,6 +262,16 @@ groups:
           description: The current write to the log has taken {{ $value | humanizeDuration }} so far. Until it completes, the replica accepts no writes, and the cluster tolerates one fewer failure.
           runbook: 'Read docs/runbooks/PaxosKVDiskHangs.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVDiskHangs.md"'
           runbook_url: docs/runbooks/PaxosKVDiskHangs.md
+      - alert: PaxosKVWaitsForColdData
+        expr: rate(paxoskv_data_cold_wait_seconds_total[5m]) > 0.25
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.pod }} of {{ $labels.namespace }}/{{ $labels.job }} often waits for values on its disk'
+          description: The replica spends {{ $value | humanizePercentage }} of its time waiting for values that are not in memory, and serves no client meanwhile.
+          runbook: 'Read docs/runbooks/PaxosKVWaitsForColdData.md in a checkout of PaxosKV, or run: cat "$(npm root --global)/paxoskv/docs/runbooks/PaxosKVWaitsForColdData.md"'
+          runbook_url: docs/runbooks/PaxosKVWaitsForColdData.md
       - alert: PaxosKVSlowRounds
         expr: paxoskv:round_seconds:p99_5m > 0.25
         for: 10m

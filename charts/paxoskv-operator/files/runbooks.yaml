@@ -764,6 +764,48 @@ PaxosKVWritesStoppedByDisk: |
      [enlarge the volume](docs/runbooks/PaxosKVDiskNearlyFull.md#mitigation).
   2. You can also delete keys. The next snapshot frees their space.
   3. Do not restart anything: the replicas check the space every second, and writes resume automatically.
+PaxosKVQuotaFills: |
+  # PaxosKVQuotaFills
+
+  **Warning**, fires after 15m.
+  The [commands](docs/reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.
+
+  ```promql
+  (1 - (paxoskv:data_quota:ratio > 0.25 < 1)) / (deriv(paxoskv:data_quota:ratio[10m]) > 0) / 3600 < 12
+  ```
+
+  ## Meaning
+
+  The data has grown steadily for 15 minutes. At the rate of the last ten minutes, it will reach the [data
+  quota](docs/operate/memory.md#the-data-quota) in less than 12 hours. The alert's value is the number of hours.
+  The usual cause is a queue whose workers are down or too slow.
+
+  The alert is silent while less than a quarter of the quota is used. It does not count keys that [can be
+  evicted](docs/develop/eviction.md).
+
+  ## Impact
+
+  None yet. At the quota, the cluster refuses writes that add data, so producers cannot add jobs. Workers can
+  still drain their queues.
+
+  ## Diagnosis
+
+  ```sh
+  kubectl -n shop port-forward pod/demo-0 9379 >/dev/null & sleep 2
+  curl -s http://127.0.0.1:9379/metrics | grep -E '^paxoskv_(data_bytes|data_(volume_)?quota_bytes|keys) '; kill $!
+  ```
+
+  In the cluster's Grafana dashboard, the panels *Data size* and *Keys* show when the growth began, and
+  *Commands by name* shows which writes cause it.
+
+  If the quota equals the volume quota, the volumes are the limit. If it is lower, either you have configured
+  it, or the memory limits the number of keys.
+
+  ## Mitigation
+
+  - Start or add workers, or slow down the producers.
+  - [Raise the quota](docs/runbooks/PaxosKVQuotaReached.md#mitigation) before it is full.
+  - If the growth is planned and ends in time, as in an import, silence the alert.
 PaxosKVQuotaNearlyReached: |
   # PaxosKVQuotaNearlyReached
 
@@ -1158,6 +1200,50 @@ PaxosKVDiskHangs: |
     case, check that no other voter runs on the same node, and then restart the node.
   - If the disk does not recover, [replace it](docs/runbooks/PaxosKVVolumeLost.md#replacing-a-broken-disk). If several disks
     are broken, replace them one at a time.
+PaxosKVWaitsForColdData: |
+  # PaxosKVWaitsForColdData
+
+  **Warning**, fires after 15m.
+  The [commands](docs/reference/alerts.md#commands-in-the-runbooks) use the cluster `shop/demo`.
+
+  ```promql
+  rate(paxoskv_data_cold_wait_seconds_total[5m]) > 0.25
+  ```
+
+  ## Meaning
+
+  The data is larger than the memory, so the replica keeps [some values on its
+  volume](docs/operate/memory.md). It spends more than a quarter of its time waiting for them. Either clients use
+  more values than fit in memory, or a long queue is draining from a slow volume.
+
+  ## Impact
+
+  The replica serves no client while it waits, so even commands on values in memory are slower. No data is at
+  risk.
+
+  ## Diagnosis
+
+  ```sh
+  kubectl -n shop port-forward pod/demo-0 9379 >/dev/null & sleep 2
+  curl -s http://127.0.0.1:9379/metrics | grep -E '^paxoskv_data_(resident_bytes|cold_\w+) '; kill $!
+  ```
+
+  In the cluster's Grafana dashboard, compare the panels *Waiting for values on disk* and *Data in memory and on
+  disk*:
+
+  | Observation | Cause |
+  | --- | --- |
+  | The data on disk shrinks. | A queue is draining. The alert ends with it. |
+  | The data on disk stays the same. | Clients read or change values that do not fit in memory. *Commands by name* shows their commands. |
+  | Only one replica waits, under the same load as the others. | Its volume is slower than theirs. See [PaxosKVSlowDisk](docs/runbooks/PaxosKVSlowDisk.md). |
+
+  ## Mitigation
+
+  - Add [memory](docs/runbooks/PaxosKVMemoryNearlyFull.md#more-memory), until the [safe quota](docs/operate/memory.md#the-budget)
+    exceeds the data that is in constant use.
+  - Use volumes with a lower read latency.
+  - If the data is a cache, give its database an [eviction policy](docs/develop/eviction.md), which keeps it in
+    memory.
 PaxosKVSlowRounds: |
   # PaxosKVSlowRounds
 

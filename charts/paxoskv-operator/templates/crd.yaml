@@ -4921,6 +4921,24 @@ spec:
                       format: int64
                       minimum: 0
                       maximum: 9007199254740991
+                    residentBytes:
+                      description: The memory that the data takes, in the replica where it takes most.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    coldBytes:
+                      description: The size of the values that are on disk instead, in the replica that has most there.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
+                    coldWaitSeconds:
+                      description: The longest time that a replica has spent waiting for such values since it started.
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      maximum: 9007199254740991
                     memoryBytes:
                       description: The memory usage of the replica with the least free memory.
                       type: integer

@@ -9,8 +9,12 @@ import { runbookAnnotations } from '../alert.ts';
 import { ALERTS, ruleGroups } from '../rules.ts';
 import { complaintsOf, type InputSeries, promtoolMissing, type RuleTest } from './promtool.ts';
 
-/** A constant; the growth of a counter; a clock that is ahead; undefined: no sample. */
-export type Course = number | { readonly perMinute: number } | { readonly secondsAhead: number } | undefined;
+/** A constant; the growth of a counter, or of a gauge `from` a value; a clock that is ahead; undefined: no sample. */
+export type Course =
+  | number
+  | { readonly perMinute: number; readonly from?: number }
+  | { readonly secondsAhead: number }
+  | undefined;
 
 export interface CaseSeries {
   readonly series: string;
@@ -58,7 +62,7 @@ function valuesOf(phases: readonly (readonly [Course, number])[]): string {
       else if ('secondsAhead' in course) values.push(String(values.length * 60 + course.secondsAhead));
       else {
         counted += course.perMinute;
-        values.push(String(counted));
+        values.push(String(counted + (course.from ?? 0)));
       }
     }
   }

@@ -18,6 +18,10 @@ const USAGE = object({
   neededBytes: optional(number),
   /** The values that this replica keeps on disk. */
   coldBytes: optional(number),
+  /** The memory that its keys and the other values take. */
+  residentBytes: optional(number),
+  /** How long it has waited for values on disk since it started. */
+  coldWaitedMs: optional(number),
   /**
    * The largest `neededBytes` since the newest snapshot, which the replica must hold when it restarts. After the
    * replica starts, this field may be absent until the next snapshot.

@@ -137,13 +137,17 @@ function writtenShards({ countedMs, ...rest }: RecordedShards): ShardsStatus {
 
 function readUsage({
   dataBytes,
+  residentBytes = dataBytes,
+  coldBytes = 0,
+  coldWaitSeconds = 0,
   memoryBytes,
   memoryLimitBytes,
   diskBytes,
   diskSizeBytes,
   time,
 }: UsageStatus): RecordedUsage {
-  return { dataBytes, memoryBytes, memoryLimitBytes, diskBytes, diskSizeBytes, reportedMs: Date.parse(time) };
+  const data = { dataBytes, residentBytes, coldBytes, coldWaitSeconds };
+  return { ...data, memoryBytes, memoryLimitBytes, diskBytes, diskSizeBytes, reportedMs: Date.parse(time) };
 }
 
 function writtenUsage({ reportedMs, ...figures }: RecordedUsage): UsageStatus {

@@ -447,6 +447,9 @@ export interface RecordedMember {
 /** See `resource/status/usage.ts`. */
 export interface RecordedUsage {
   readonly dataBytes: number;
+  readonly residentBytes: number;
+  readonly coldBytes: number;
+  readonly coldWaitSeconds: number;
   readonly memoryBytes: number;
   readonly memoryLimitBytes: number;
   readonly diskBytes: number;

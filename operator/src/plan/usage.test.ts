@@ -20,12 +20,30 @@ test("the status has the leader's data size, and the fullest memory and disk", (
   });
   assert.deepEqual(statusAfter(observed).usage, {
     dataBytes: 10 * MIB,
+    residentBytes: 10 * MIB,
+    coldBytes: 0,
+    coldWaitSeconds: 0,
     memoryBytes: 140 * MIB,
     memoryLimitBytes: 512 * MIB,
     diskBytes: 900 * MIB,
     diskSizeBytes: 10_240 * MIB,
     reportedMs: NOW_MS,
   });
+});
+
+test('the status has the data in memory and on disk, and the longest wait for reads', () => {
+  const usage = { ...USAGE, dataBytes: 900 * MIB, residentBytes: 200 * MIB, coldBytes: 650 * MIB };
+  const observed = answering(healthy(), {
+    0: { usage },
+    1: { usage: { ...usage, residentBytes: 150 * MIB, coldBytes: 700 * MIB } },
+    2: { usage: { ...usage, coldWaitedMs: 12_300 } },
+  });
+  assert.partialDeepStrictEqual(statusAfter(observed).usage, {
+    residentBytes: 200 * MIB,
+    coldBytes: 700 * MIB,
+    coldWaitSeconds: 12,
+  });
+  assert.ok(isUpdated(later(30, { coldWaitedMs: 5_000 })));
 });
 
 test('figures are updated when they differ noticeably, at most twice a minute', () => {

@@ -13,6 +13,16 @@ const UPDATE_INTERVAL_MS = 30_000;
 const NOTICEABLE_SHARE = 0.1;
 /** The garbage collections of an idle replica change its memory by less than this. */
 const NOTICEABLE_MEMORY_BYTES = 48 * MIB;
+const FIGURES = [
+  'dataBytes',
+  'residentBytes',
+  'coldBytes',
+  'coldWaitSeconds',
+  'memoryBytes',
+  'memoryLimitBytes',
+  'diskBytes',
+  'diskSizeBytes',
+] as const;
 
 /** Keeps the last figures while no replica reports any. */
 export function usageOf(state: ClusterState, conditions: readonly Condition[]): RecordedUsage | undefined {
@@ -37,6 +47,9 @@ function reportedUsage({ observed, clusterId, view }: ClusterState): RecordedUsa
   if (memory === undefined || disk === undefined) return undefined;
   return {
     dataBytes: view?.leader.report?.usage.dataBytes ?? Math.max(...all.map(({ dataBytes }) => dataBytes)),
+    residentBytes: Math.max(...all.map(({ dataBytes, residentBytes = dataBytes }) => residentBytes)),
+    coldBytes: Math.max(...all.map(({ coldBytes = 0 }) => coldBytes)),
+    coldWaitSeconds: Math.round(Math.max(...all.map(({ coldWaitedMs = 0 }) => coldWaitedMs)) / 1000),
     memoryBytes: memory.memoryBytes,
     memoryLimitBytes: memory.memoryLimitBytes,
     // Some file systems claim exabytes, which the status cannot hold.
@@ -47,10 +60,9 @@ function reportedUsage({ observed, clusterId, view }: ClusterState): RecordedUsa
 }
 
 function differNoticeably(now: RecordedUsage, before: RecordedUsage): boolean {
-  const fields = ['dataBytes', 'memoryBytes', 'memoryLimitBytes', 'diskBytes', 'diskSizeBytes'] as const;
-  return fields.some((field) => {
-    const bytesMin = field === 'memoryBytes' ? NOTICEABLE_MEMORY_BYTES : 0;
-    return Math.abs(now[field] - before[field]) > Math.max(bytesMin, before[field] * NOTICEABLE_SHARE);
+  return FIGURES.some((field) => {
+    const changeMin = field === 'memoryBytes' || field === 'residentBytes' ? NOTICEABLE_MEMORY_BYTES : 0;
+    return Math.abs(now[field] - before[field]) > Math.max(changeMin, before[field] * NOTICEABLE_SHARE);
   });
 }
 

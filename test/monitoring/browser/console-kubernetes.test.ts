@@ -34,7 +34,7 @@ function feedMessage(): FeedMessage {
   });
   const full = {
     members,
-    usage: USAGE,
+    usage: { ...USAGE, residentBytes: 150 * MIB, coldBytes: 80 * MIB, coldWaitedMs: 12_000 },
     data: { bytes: 230 * MIB, quotaBytes: 229 * MIB, diskFull: false },
     writesRefused: { cause: 'quota', message: REFUSAL },
   } as const;
@@ -89,7 +89,10 @@ test('the console of a full cluster on Kubernetes', { skip: withoutBrowser }, as
   await sentence(opened, /^Writes that add data are refused, because the data \(230 MiB\) /);
 
   await t.test('it shows the data, the quota, memory and disk', async () => {
-    assert.match(await opened.text('#overview'), /Data\s+230 MiB\s+quota: 229 MiB/);
+    assert.match(
+      await opened.text('#overview'),
+      /Data\s+230 MiB\s+quota: 229 MiB; in memory: 150 MiB; on disk: 80\.0 MiB; waited for reads: 12 s/,
+    );
     assert.deepEqual(await opened.texts('[data-label=Memory]'), [
       '128 MiB\nof 512 MiB',
       '128 MiB\nof 512 MiB',

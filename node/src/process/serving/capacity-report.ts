@@ -29,6 +29,8 @@ export function capacityReport(status: Status, machine: MachineUsage): Capacity 
     ...(peakDataBytes === undefined ? {} : { peakDataBytes }),
     neededBytes: status.data.neededBytes,
     coldBytes: status.data.cold.liveBytes,
+    residentBytes: status.data.residentBytes,
+    coldWaitedMs: Math.round(status.data.cold.waitedMs),
     safeQuotaBytes,
     volumeQuotaBytes: status.data.volumeQuotaBytes,
     configuredQuotaBytes,

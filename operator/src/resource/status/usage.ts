@@ -1,7 +1,10 @@
 /** How full a cluster is. */
 import { integer, optional, record, required, text, time, type ValueOf } from '../schema/description.ts';
 
-const bytes = (meaning: string) => required(integer(meaning, { min: 0, max: Number.MAX_SAFE_INTEGER }));
+const figure = (meaning: string) => integer(meaning, { min: 0, max: Number.MAX_SAFE_INTEGER });
+const bytes = (meaning: string) => required(figure(meaning));
+/** The operator of release 0.6.0 does not write these. */
+const newer = (meaning: string) => optional(figure(meaning));
 const column = (meaning: string) => optional(text(meaning, { charactersMax: 32 }));
 
 export const USAGE_STATUS = record(
@@ -9,6 +12,11 @@ export const USAGE_STATUS = record(
     'at most twice a minute.',
   {
     dataBytes: bytes('The size of the data, as the quota counts it.'),
+    residentBytes: newer('The memory that the data takes, in the replica where it takes most.'),
+    coldBytes: newer('The size of the values that are on disk instead, in the replica that has most there.'),
+    coldWaitSeconds: newer(
+      'The longest time that a replica has spent waiting for such values since it started.',
+    ),
     memoryBytes: bytes('The memory usage of the replica with the least free memory.'),
     memoryLimitBytes: bytes(
       'The memory limit of the replica with the least free memory. If that replica has no limit, this is ' +
