@@ -14,6 +14,8 @@ export interface Faults {
   readonly clockAheadMs?: number;
   /** Added to every file write that the log syncs. The delay ends early if the fault is removed. */
   readonly slowDiskMs?: number;
+  /** No asynchronous read of a file begins until this fault is removed. */
+  readonly holdsReads?: boolean;
   /** How long the event loop is blocked, every tenth of a second. */
   readonly blockedMs?: number;
   /** The memory limit that the system reports. */
@@ -73,6 +75,13 @@ for (const name of ['write', 'writev'] as const) {
   };
   (fs as unknown as Record<string, Write>)[name] = slow;
 }
+
+const readNow = fs.read as unknown as Write;
+const readUnlessHeld: Write = (...args) => {
+  if (faults.holdsReads === true) setTimeout(readUnlessHeld, LOOK_MS, ...args);
+  else readNow(...args);
+};
+Reflect.set(fs, 'read', readUnlessHeld);
 
 /** The outgoing sockets and their destination ports. */
 const sockets = new Map<Socket, unknown>();

@@ -56,6 +56,8 @@ const COPIES_BYTES_CHOICES = [64, 2 ** 28];
 /** The memory in which a process keeps values. The rest goes to disk, whatever the quota is. */
 const HOT_BYTES_CHOICES = [0, 0, 2 ** 32];
 const RUN_REFUSAL_CHANCE = 0.02;
+/** How long a background read of a run takes. The rare long ones are overtaken by whole rounds. */
+const RUN_READ_MS_CHOICES = [0, 0.1, 0.1, 1, 1, 1, 3, 20];
 
 export interface MachineOwner {
   readonly options: ClusterOptions;
@@ -221,7 +223,7 @@ export class Machine {
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
         standbyNewsMs: this.#owner.options.standbyNewsMs,
         memory,
-        coldTier: this.#chooseColdTier(random.fork('cold')),
+        coldTier: this.#chooseColdTier(random.fork('cold'), process.startTimer),
         memoryPressure: NO_PRESSURE,
         makeLinks: (recovered) => this.#attach(process, recovered.replica),
       },
@@ -374,8 +376,9 @@ export class Machine {
   }
 
   /** Runs vanish with their process. A full disk refuses them, but they take none of its space. */
-  #chooseColdTier(random: Random): ColdTier {
+  #chooseColdTier(random: Random, after: (delayMs: number, run: () => void) => unknown): ColdTier {
     const runs = new MemoryRuns();
+    runs.schedule = (complete) => void after(random.pick(RUN_READ_MS_CHOICES), complete);
     runs.admits = (bytes) =>
       bytes <= this.disk.capacityBytes - this.disk.usedBytes && !random.chance(RUN_REFUSAL_CHANCE);
     return tinyTier(random.pick(HOT_BYTES_CHOICES), runs);

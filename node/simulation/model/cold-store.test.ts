@@ -5,7 +5,11 @@ import { snapshotOf } from '../../src/storage/snapshot/format/testing/store-snap
 import { SnapshotRestore } from '../../src/storage/snapshot/restore.ts';
 import { Store } from '../../src/kv/store.ts';
 import { Caller } from '../../src/kv/testing/caller.ts';
+import { fetchColdKeys } from '../../src/kv/execution/cold-keys.ts';
+import { commandByName } from '../../src/kv/execution/registry.ts';
+import { BLOCK_IS_MISSING } from '../../src/kv/heap/cold/block-reader.ts';
 import { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
+import { Arrival } from '../../src/kv/heap/cold/fetch-queue.ts';
 import { MemoryRuns, tinyTier } from '../../src/kv/heap/cold/testing/memory-runs.ts';
 import { Random } from '../random.ts';
 
@@ -64,6 +68,22 @@ function settle({ reclaimer }: Store): void {
   while (reclaimer.reclaim());
 }
 
+/** Fetches the keys of a write, and begins a read that is abandoned at its first miss. */
+function attempt(caller: Caller, name: string, args: readonly string[]): void {
+  const { databases, mover } = caller.store;
+  const command = commandByName(name);
+  assert(command !== undefined && mover !== undefined);
+  if (command.access === 'write')
+    return fetchColdKeys(databases, { code: command.code, args }, new Arrival());
+  mover.tier.reader.interrupting = new Arrival();
+  try {
+    caller.words(name, ...args);
+  } catch (error) {
+    assert.equal(error, BLOCK_IS_MISSING);
+  }
+  mover.tier.reader.interrupting = undefined;
+}
+
 function reloaded({ store, nowMs }: Caller): Caller {
   const restore = new SnapshotRestore(store.createEmpty());
   assert.equal(restore.add(snapshotOf(store)) ?? restore.finish(), undefined);
@@ -79,8 +99,11 @@ for (const [index, shareBytes] of [0, 2 * MIB].entries()) {
     const tier = tinyTier(shareBytes, runs);
     const plain = new Caller(new Store()).setWorkBudget(20_000);
     let cold = new Caller(new Store(undefined, 7, tier)).setWorkBudget(20_000);
+    tier.reader.onFetched = () => undefined;
     const step = (): void => {
       const [name = '', ...args] = randomCommand(random);
+      runs.pendingReads.splice(random.integer(0, 3), 1)[0]?.();
+      if (random.chance(0.5)) attempt(cold, name, args);
       const [expected, actual] = [plain, cold].map((caller) => {
         const { work, quota, databases, reclaimer } = caller.store;
         caller.nowMs += 1;
@@ -99,6 +122,7 @@ for (const [index, shareBytes] of [0, 2 * MIB].entries()) {
     }
     assert(tier.figures.reads > OPERATIONS / 20, 'the commands have met cold values');
     cold.call('FLUSHALL');
+    runs.completeReads();
     settle(cold.store);
     assert.deepEqual([runs.files.size, tier.figures.fileBytes, tier.figures.liveBytes], [0, 0, 0]);
   });
@@ -124,10 +148,11 @@ function fillList(caller: Caller, jobs: number, bytes = 1_000): void {
 }
 
 test('nothing goes to disk while the data fits in memory', () => {
-  const { caller, store, figures } = realSized();
+  const { caller, store, runs } = realSized();
+  runs.admits = () => assert.fail('a value has been written');
   fillList(caller, 36_000);
   settle(store);
-  assert.equal(figures.writtenBytes, 0);
+  assert.equal(runs.files.size, 0);
 });
 
 for (const bytes of [1_000, 16_384, 3 * MIB]) {

@@ -145,6 +145,11 @@ export interface ReplySink {
    * delayed one, unless their sink delays them too.
    */
   readonly lacksRoom?: (token: number) => boolean;
+  /**
+   * Returns an object that stands for the requests whose order must be kept. While a read waits for the disk,
+   * the later ones with the same object wait too. The default is the sink.
+   */
+  readonly connection?: (token: number) => object;
   /** Returns the `traceparent` header that the client sent with the request. */
   readonly traceparent?: (token: number) => string | undefined;
   /** Returns who sent the request. It is called only for a write that has flushed a database. */
@@ -162,6 +167,10 @@ export interface Requester {
 /** Passes a paused read to the server (see `takeSteps`), or completes it now if the server declines. */
 export function streamRead(read: PausedRead, sink: ReplySink | undefined, token: number): Reply {
   return sink?.takeSteps?.(token, read) === true ? [] : read.atOnce();
+}
+
+export function connectionOf(sink: ReplySink, token: number): object {
+  return sink.connection?.(token) ?? sink;
 }
 
 export function waitingSinceMs(sink: ReplySink, token: number, nowMs: number): number {

@@ -15,6 +15,7 @@ import { INTERNAL, isTransaction, runsScript } from '../kv/wrappers/internal-cod
 import type { QueuedCommand } from '../kv/wrappers/multi-exec.ts';
 import type { PausedRead } from '../kv/execution/paused-command.ts';
 import {
+  connectionOf,
   Failure,
   type Outcome,
   type ReplicaApi,
@@ -146,6 +147,10 @@ class JudgedSink implements Required<ReplySink> {
 
   lacksRoom(token: number): boolean {
     return this.#sink.lacksRoom?.(token) === true;
+  }
+
+  connection(token: number): object {
+    return connectionOf(this.#sink, token);
   }
 
   requester(token: number): Requester | undefined {

@@ -10,6 +10,7 @@ import { commandByCode } from '../../kv/execution/registry.ts';
 import type { ReadonlyDefinitions } from '../../kv/state/definitions.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import {
+  connectionOf,
   type Outcome,
   outcomeName,
   type LimitInputs,
@@ -140,6 +141,11 @@ export class Tracing implements WriteSink {
   readonly lacksRoom = (token: number): boolean => {
     const request = this.#requests.get(token);
     return request?.sink.lacksRoom?.(request.token) === true;
+  };
+
+  readonly connection = (token: number): object => {
+    const request = this.#requests.get(token);
+    return request === undefined ? this : connectionOf(request.sink, request.token);
   };
 
   readonly sessionTag: Required<WriteSink>['sessionTag'] = (token) => {

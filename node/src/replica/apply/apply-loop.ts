@@ -21,6 +21,7 @@ import type { Clock } from '../clock.ts';
 import type { PendingWrites } from '../bundles/pending-writes.ts';
 import type { SnapshotKeeper } from '../../storage/snapshot/keeper.ts';
 import type { AppliedBatch } from './batch-executor.ts';
+import { ColdEntries } from './cold-entries.ts';
 
 /** The proposer, which measures how long its batches take until they are applied. */
 interface AppliedListener {
@@ -60,6 +61,7 @@ export class ApplyLoop {
   readonly #proposer: AppliedListener;
   readonly #snapshots: Snapshots;
   readonly #options: ApplyLoopOptions;
+  readonly #coldEntries = new ColdEntries();
   /** The current turn ends when the work counter or the clock reaches these values. */
   #endWork = 0;
   #endMs = 0;
@@ -111,7 +113,8 @@ export class ApplyLoop {
     const { store } = applier;
     const isMoreKept = store.reclaimer.reclaim(this.#snapshots.keptBytesMax);
     const { chosen, window } = this.#core;
-    if (applier.applied === chosen || this.#snapshots.delaysApplying) return isMoreKept;
+    if (applier.applied === chosen || this.#snapshots.delaysApplying || this.#awaitsDisk()) return isMoreKept;
+    const startReads = store.mover?.tier.figures.reads;
     const startMs = clock.nowMs();
     const startWork = store.work.total;
     this.#endWork = startWork + (applyWorkMax ?? APPLY_WORK_MAX);
@@ -120,12 +123,13 @@ export class ApplyLoop {
     this.#excessBytes = window.bytes - backlogBytesMax;
     this.#appliedBytes = 0;
     let commands = 0;
-    while (applier.applied < chosen && !this.#isTurnOver()) {
+    while (applier.applied < chosen && !this.#isTurnOver() && !this.#awaitsDisk()) {
       const wasWithinSlot = applier.isWithinSlot;
       commands += this.#applyNext();
       // Completing a paused slot also ends the turn, because snapshots can only begin between slots.
       if (wasWithinSlot || applier.isWithinSlot) break;
     }
+    if (store.mover?.tier.figures.reads !== startReads) this.#coldEntries.noteMiss();
     const slot = applier.applied;
     const endMs = clock.nowMs();
     this.#msPerByte = (endMs - startMs) / Math.max(1, this.#appliedBytes);
@@ -135,6 +139,13 @@ export class ApplyLoop {
     this.#core.applied(slot);
     // The next tick tries again if there is no memory for a reply.
     return (slot < chosen && !applier.lacksRoom) || isMoreKept;
+  }
+
+  /** A backlog beyond its limit does not wait. */
+  #awaitsDisk(): boolean {
+    const { applier, backlogBytesMax } = this.#options;
+    if (applier.isWithinSlot || this.#core.window.bytes > backlogBytesMax) return false;
+    return this.#coldEntries.mustWait(this.#entryAt(applier.applied + 1), applier.store);
   }
 
   readonly #isTurnOver = (): boolean => {

@@ -6,7 +6,7 @@ import { type CheckedReplica, ContentChecks } from './content-checks.ts';
 import { Failure } from '../replica-api.ts';
 
 /** Checks of a real store. The test plays the log and the event loop. */
-function setUp(role: string, verifyIntervalMs: number) {
+function setUp(role: string, verifyIntervalMs: number, liveBytes = 0) {
   const caller = new Caller();
   const world = { applied: 0, nowMs: 0, writes: 0, openViews: 0, steps: [] as (() => void)[] };
   const replica: CheckedReplica = {
@@ -28,7 +28,16 @@ function setUp(role: string, verifyIntervalMs: number) {
           view.close();
         };
         const next = (): Uint8Array | undefined => writer.next();
-        return { slot: world.applied, stampMs: 1, cluster, keys: 0, estimatedBytes: 1, next, close };
+        return {
+          slot: world.applied,
+          stampMs: 1,
+          cluster,
+          keys: 0,
+          estimatedBytes: 1,
+          next,
+          whenReady: (resume) => resume(),
+          close,
+        };
       },
     },
     write: (_code, _args, sink, token) => {
@@ -43,6 +52,7 @@ function setUp(role: string, verifyIntervalMs: number) {
     defer: (step) => world.steps.push(step),
     throttle: (resume) => resume(),
     verifyIntervalMs,
+    cold: { liveBytes },
   });
   const applyCheck = (): void => {
     world.applied += 1;
@@ -84,8 +94,8 @@ test('when the store is replaced, its digests are forgotten and waiting requests
   assert.deepEqual(outcomes, [new Failure('unknown', 'replaced')]);
 });
 
-function requestTimes(role: string, intervalMs: number): number[] {
-  const { world, checks, applyCheck, runSteps } = setUp(role, intervalMs);
+function requestTimes(role: string, intervalMs: number, coldBytes = 0): number[] {
+  const { world, checks, applyCheck, runSteps } = setUp(role, intervalMs, coldBytes);
   const times: number[] = [];
   for (; world.nowMs <= 150_000; world.nowMs += 1_000) {
     checks.tick();
@@ -101,4 +111,9 @@ test('only a leader requests scheduled checks, one interval after the last check
   assert.deepEqual(requestTimes('leader', 60_000), [60_000, 120_000]);
   assert.deepEqual(requestTimes('leader', 0), []);
   assert.deepEqual(requestTimes('follower', 60_000), []);
+});
+
+test('beyond 1 GiB of cold data, the interval grows in proportion', () => {
+  assert.deepEqual(requestTimes('leader', 60_000, 2 ** 30), [60_000, 120_000]);
+  assert.deepEqual(requestTimes('leader', 20_000, 3.5 * 2 ** 30), [70_000, 140_000]);
 });

@@ -31,6 +31,8 @@ const RESULTS_MAX = 256;
  * interval if that is shorter.
  */
 const RETRY_MS = 10_000;
+/** A check reads all cold data, so it may read this much for each interval that has passed. */
+const COLD_BYTES_PER_INTERVAL = 2 ** 30;
 
 /** Gets the slot of the check at the moment at which the store holds exactly that slot. */
 export type CheckBegun = (outcome: Slot | Failure) => void;
@@ -48,6 +50,8 @@ export interface ContentCheckOptions {
   readonly throttle: (resume: () => void) => void;
   /** How often this replica requests a check while it leads. 0 or undefined: never. */
   readonly verifyIntervalMs?: number | undefined;
+  /** Undefined if all values stay in memory. */
+  readonly cold?: { readonly liveBytes: number } | undefined;
 }
 
 interface OpenCheck {
@@ -74,13 +78,15 @@ export class ContentChecks {
   readonly #results: { readonly primary: OpenCheck['primary']; readonly result: CheckResult }[] = [];
   /** Requests whose command has been applied while its slot is not complete yet. */
   readonly #waiting: CheckBegun[] = [];
-  #dueAtMs: number;
+  /** When the last check began, or else this process. */
+  #begunAtMs: number;
+  #retryAtMs = Number.NEGATIVE_INFINITY;
   #isStepQueued = false;
 
   constructor(replica: CheckedReplica, options: ContentCheckOptions) {
     this.#replica = replica;
     this.#options = options;
-    this.#dueAtMs = options.clock.nowMs() + this.#intervalMs();
+    this.#begunAtMs = options.clock.nowMs();
   }
 
   /** The newest finished check, if it describes the current store. */
@@ -131,8 +137,9 @@ export class ContentChecks {
   tick(): void {
     const { clock } = this.#options;
     const { core } = this.#replica;
-    if (core.role !== 'leader' || this.#open.length > 0 || clock.nowMs() < this.#dueAtMs) return;
-    this.#dueAtMs = clock.nowMs() + Math.min(RETRY_MS, this.#intervalMs());
+    if (core.role !== 'leader' || this.#open.length > 0) return;
+    if (clock.nowMs() < Math.max(this.#begunAtMs + this.#intervalMs(), this.#retryAtMs)) return;
+    this.#retryAtMs = clock.nowMs() + Math.min(RETRY_MS, this.#intervalMs());
     // `begin` schedules the next check. After a failure, the time above applies.
     this.request(() => undefined);
   }
@@ -141,7 +148,7 @@ export class ContentChecks {
   begin(): void {
     const slot = this.#begin(undefined, (onAbort) => this.#replica.backups.openBackup(onAbort));
     if (slot === undefined) return this.abandon('this replica has not joined a cluster');
-    this.#dueAtMs = this.#options.clock.nowMs() + this.#intervalMs();
+    this.#begunAtMs = this.#options.clock.nowMs();
     for (const begun of this.#waiting.splice(0)) begun(slot);
   }
 
@@ -184,8 +191,9 @@ export class ContentChecks {
   }
 
   #intervalMs(): number {
-    const { verifyIntervalMs = 0 } = this.#options;
-    return verifyIntervalMs === 0 ? Number.POSITIVE_INFINITY : verifyIntervalMs;
+    const { verifyIntervalMs = 0, cold } = this.#options;
+    if (verifyIntervalMs === 0) return Number.POSITIVE_INFINITY;
+    return verifyIntervalMs * Math.max(1, (cold?.liveBytes ?? 0) / COLD_BYTES_PER_INTERVAL);
   }
 
   #queueStep(): void {

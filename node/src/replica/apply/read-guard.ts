@@ -2,6 +2,7 @@
 import { commandLabel } from '../../kv/execution/command-label.ts';
 import type { Context } from '../../kv/declaration/command.ts';
 import { PausedRead } from '../../kv/execution/paused-command.ts';
+import { BLOCK_IS_MISSING } from '../../kv/heap/cold/block-reader.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
 import { type ErrorDetails, errorDetails } from './apply-failure.ts';
@@ -29,6 +30,7 @@ export class ReadGuard {
       if (reply instanceof PausedRead) reply.onError = (error) => this.#fail(code, args, error);
       return reply;
     } catch (error) {
+      if (error === BLOCK_IS_MISSING) throw error;
       return this.#fail(code, args, error);
     }
   }

@@ -17,6 +17,7 @@ import { isQuorumFailure } from '../quorum-failures.ts';
 import type { ReadGuard } from '../apply/read-guard.ts';
 import {
   blockingDeadlineMs,
+  connectionOf,
   type Failure,
   streamRead,
   type Outcome,
@@ -126,6 +127,7 @@ export class WaitingReads {
       },
       takeSteps: (token, read) => state !== 'gone' && sink.takeSteps?.(token, read) === true,
       lacksRoom: (token) => state !== 'gone' && sink.lacksRoom?.(token) === true,
+      connection: (token) => (state === 'gone' ? wrapped : connectionOf(sink, token)),
       blockedMs: (token) => sink.blockedMs?.(token) ?? 0,
       sinceMs: (token) => sink.sinceMs?.(token) ?? Number.POSITIVE_INFINITY,
     };

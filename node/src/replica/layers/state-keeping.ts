@@ -36,13 +36,14 @@ export function buildStateKeeping(
   requests: RequestPaths,
 ): StateKeeping {
   const { admission, memoryAgreement, restartGuard, servingGate } = requests;
-  const { self, clock, observe, defer, throttle, log, applier, verifyIntervalMs } = options;
+  const { self, clock, observe, defer, log, applier, verifyIntervalMs } = options;
+  const throttle = startFetching(options, turn);
   const { core, outbox, connected, peerQueries, differences, timeKeeper, disk } = base;
-  const snapshots = buildSnapshotKeeper(options, turn, base);
+  const snapshots = buildSnapshotKeeper(options, turn, base, throttle);
   const backups = new Backups(applier, core, () => peerRegistry.cluster, options);
   const contentChecks = new ContentChecks(
     { core, backups, write: (code, args, sink, token) => admission.write(code, args, sink, token) },
-    { applier, clock, observe, defer, throttle, verifyIntervalMs },
+    { applier, clock, observe, defer, throttle, verifyIntervalMs, cold: applier.store.mover?.tier.figures },
   );
   const digestComparison = new DigestComparison({
     self,
@@ -127,8 +128,21 @@ function buildApplyLoop(
   });
 }
 
-function buildSnapshotKeeper(options: ReplicaOptions, turn: Turn, base: Base): SnapshotKeeper {
-  const { self, clock, observe, defer, throttle, fatal, log, snapshots, applier } = options;
+/** Lets cold values be read in the background. Returns a throttle that also waits for what is read ahead. */
+function startFetching({ applier, throttle }: ReplicaOptions, { wake }: Turn): ReplicaOptions['throttle'] {
+  const reader = applier.store.mover?.tier.reader;
+  if (reader === undefined) return throttle;
+  reader.onFetched = wake;
+  return (resume) => reader.afterReadingAhead(() => throttle(resume));
+}
+
+function buildSnapshotKeeper(
+  options: ReplicaOptions,
+  turn: Turn,
+  base: Base,
+  throttle: ReplicaOptions['throttle'],
+): SnapshotKeeper {
+  const { self, clock, observe, defer, fatal, log, snapshots, applier } = options;
   const { core, outbox, identity } = base;
   return new SnapshotKeeper({
     self,

@@ -10,6 +10,7 @@ import type { ReadReady } from '../../paxos/message.ts';
 import { CostModel, type WorkListener } from '../../flow/cost-model.ts';
 import { NO_QUORUM } from '../quorum-failures.ts';
 import type { Clock } from '../clock.ts';
+import { type ColdRead, ColdReads } from './cold-reads.ts';
 import { PREFETCHED_READS, prefetchKeys } from './prefetch-keys.ts';
 import { ReadGuard } from '../apply/read-guard.ts';
 import { Failure, streamRead, type Outcome, type ReplySink } from '../replica-api.ts';
@@ -17,13 +18,9 @@ import { PausedRead } from '../../kv/execution/paused-command.ts';
 import { INDEX_IS_BUILDING } from '../../kv/error-replies.ts';
 import { INDEX_WAIT_MS_MAX } from '../limits.ts';
 
-interface Read {
-  readonly code: number;
-  readonly args: readonly string[];
-  /** Its expected cost for flow control. It is 0 once the read has waited for memory for its reply. */
+interface Read extends ColdRead {
+  /** Its expected cost for flow control. It is 0 once the read has waited for memory or for the disk. */
   cost: number;
-  readonly sink: ReplySink;
-  readonly token: number;
   readonly arrivedAtMs: number;
   /** The time until which a search waits for its index. */
   readonly waitsUntilMs?: number;
@@ -64,11 +61,11 @@ export class PendingReads {
   #endMs: number | undefined;
   #endMsUntilWork = 0;
   readonly #costs: CostModel;
-  readonly #guard: ReadGuard;
+  readonly #coldReads: ColdReads<Read>;
 
   constructor(firstId: number, guard = new ReadGuard(), costs = new CostModel()) {
     this.#costs = costs;
-    this.#guard = guard;
+    this.#coldReads = new ColdReads(guard, (reads) => (this.#runnable = reads.concat(this.#runnable)));
     this.#nextId = firstId;
   }
 
@@ -88,7 +85,7 @@ export class PendingReads {
 
   /** True if some reads wait only for this replica. */
   get hasRunnable(): boolean {
-    return this.#runnable.length > 0;
+    return this.#runnable.length > 0 || !this.#coldReads.isEmpty;
   }
 
   get hasQueued(): boolean {
@@ -99,7 +96,7 @@ export class PendingReads {
   add(code: number, args: readonly string[], sink: ReplySink, token: number, sinceMs: number): void {
     // Whole numbers keep the sum exact.
     const cost = Math.round(this.#costs.expectedCost(code, args));
-    this.#queued.push({ code, args, cost, sink, token, arrivedAtMs: sinceMs });
+    this.#queued.push({ code, args, cost, sink, token, arrivedAtMs: sinceMs, waits: 0 });
     this.#count += 1;
     this.#cost += cost;
   }
@@ -148,7 +145,7 @@ export class PendingReads {
   /**
    * Runs the reads whose read index is at most `applied`, until the store's work counter passes `workEnd`.
    * Returns true if runnable reads remain for another turn. Those without memory for their reply are skipped,
-   * and leave the window, so that they delay no other client.
+   * and leave the window, so that they delay no other client. So do those that wait for the disk.
    */
   run(applied: Slot, store: Store, context: Context, workEnd = Number.POSITIVE_INFINITY): boolean {
     if (this.#awaitingApply.length > 0) this.#release(applied);
@@ -159,15 +156,20 @@ export class PendingReads {
     for (; next < this.#runnable.length && store.work.total <= workEnd; next += 1) {
       if (next % PREFETCHED_READS === 0) prefetchKeys(store, this.#runnable, next);
       const read = this.#runnable[next] as Read;
-      if (read.sink.lacksRoom?.(read.token) === true) {
+      if (this.#coldReads.holdsBack(read, store)) this.#leaveWindow(read);
+      else if (read.sink.lacksRoom?.(read.token) === true) {
         skipped.push(read);
-        this.#cost -= read.cost;
-        read.cost = 0;
+        this.#leaveWindow(read);
       } else this.#runOne(read, store, context);
     }
     this.#executed += next - skipped.length;
     this.#runnable = next === this.#runnable.length ? skipped : skipped.concat(this.#runnable.slice(next));
     return this.#runnable.length > skipped.length;
+  }
+
+  #leaveWindow(read: Read): void {
+    this.#cost -= read.cost;
+    read.cost = 0;
   }
 
   #release(applied: Slot): void {
@@ -188,7 +190,8 @@ export class PendingReads {
     if (read.code === INTERNAL.nop) return this.#settle(read, 0);
     if (this.refusal !== undefined) return this.#settle(read, this.refusal);
     const workBefore = store.work.total;
-    const reply = this.#guard.begin(store, read.code, read.args, context);
+    const reply = this.#coldReads.begin(read, store, context);
+    if (reply === undefined) return this.#leaveWindow(read);
     const work = store.work.total;
     this.onExecuted?.(read.code, read.args, work - workBefore);
     if (reply instanceof PausedRead) return this.#settle(read, streamRead(reply, read.sink, read.token));
@@ -234,7 +237,8 @@ export class PendingReads {
   /** Refuses all reads. */
   close(reason: string): void {
     this.#refuseWaiting(Number.POSITIVE_INFINITY, reason);
-    this.#runnable = this.#refuseLate(this.#runnable, Number.POSITIVE_INFINITY, reason);
+    const runnable = this.#coldReads.takeAll().concat(this.#runnable);
+    this.#runnable = this.#refuseLate(runnable, Number.POSITIVE_INFINITY, reason);
   }
 
   /** Refuses the reads that arrived by `beforeMs`, and returns the others. */

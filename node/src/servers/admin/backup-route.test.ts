@@ -54,6 +54,7 @@ test('a client that takes a backup too slowly is disconnected, and the backup is
     keys: 1,
     estimatedBytes: 1,
     next: () => Buffer.alloc(64 * 1024),
+    whenReady: (resume: () => void) => resume(),
     close: () => {
       closed += 1;
     },

@@ -102,7 +102,7 @@ function send(backup: OpenBackup, response: Response, windowMs: number): void {
       response.write(chunk, (error) => {
         if (error) return;
         bytes += length;
-        sendNext();
+        backup.whenReady(sendNext);
       });
     }
   };

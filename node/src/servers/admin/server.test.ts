@@ -297,6 +297,7 @@ test('a backup is what its source gives, chunk by chunk, one at a time, and is c
         const chunk = chunks.shift();
         return chunk === undefined ? undefined : Buffer.from(chunk);
       },
+      whenReady: (resume: () => void) => resume(),
       close: () => {
         closed += 1;
         for (const resolve of waiting.splice(0)) resolve();

@@ -133,6 +133,9 @@ export class RequestQueue implements ReplySink, InputGate {
     return returnsValues(call) && this.#responses?.lacksRoom(call.write) === true;
   };
 
+  /** HTTP requests promise no order. */
+  readonly connection = (token: number): object => this.#callOf(token);
+
   readonly originMs = (token: number): number => {
     const call = this.#inFlight.get(token);
     return call?.origin?.arrivedMs ?? call?.arrivedMs ?? 0;

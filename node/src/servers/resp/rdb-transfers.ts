@@ -62,6 +62,7 @@ export class RdbTransfers {
 
 class Transfer {
   readonly #request: TransferRequest;
+  readonly #source: ViewSource;
   /** One view for the survey and one for the file, both of the same moment. It is empty after the end. */
   readonly #views: OpenView[];
   readonly #timer: NodeJS.Timeout;
@@ -69,6 +70,7 @@ class Transfer {
 
   constructor(request: TransferRequest, source: ViewSource, tickMs: number) {
     this.#request = request;
+    this.#source = source;
     const abort = (): void => this.#abort();
     this.#views = [source.openView(abort), source.openView(abort)];
     this.#timer = setInterval(() => this.#tick(tickMs), tickMs).unref();
@@ -87,6 +89,8 @@ class Transfer {
         this.#idleTicks = 0;
         if (piece !== '') yield piece;
         yield '';
+        // Encoding is faster than the disk, and a synchronous read would hold up all clients.
+        while (this.#source.isReadingAhead === true) yield '';
       }
     } catch (error) {
       const text = `closed a Redis connection because its RDB file could not be encoded: ${String(error)}`;

@@ -35,6 +35,23 @@ test('a run returns what was appended, leaves no name behind, and reports a miss
   file.remove();
 });
 
+test('a background read that is in flight survives the removal of its run, and a later one fails', async (t) => {
+  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-runs-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const file = runsIn(directory).runs.create();
+  assert(file.append(Buffer.from('first second')));
+  const readLater = async (offset: number): Promise<string | false> => {
+    const target = Buffer.alloc(4);
+    const isRead = await new Promise<boolean>((resolve) => {
+      file.readLater(offset, target, resolve);
+    });
+    return isRead && target.toString();
+  };
+  const reads = [readLater(4), readLater(10)];
+  file.remove();
+  assert.deepEqual(await Promise.all([...reads, readLater(4)]), ['t se', false, false]);
+});
+
 test('a disk that takes no file refuses the bytes', () => {
   const { runs, refusals } = runsIn(path.join(import.meta.filename, 'no-directory'));
   const file = runs.create();

@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { RunFile, RunFiles } from '../../kv/heap/cold/run.ts';
+import { BackgroundReads } from './background-reads.ts';
 
 const fdatasync = promisify(fs.fdatasync);
 const close = promisify(fs.close);
@@ -37,14 +38,16 @@ export class DiskRuns implements RunFiles {
   create(): RunFile {
     let descriptor: number | undefined;
     let isRemoved = false;
+    const reads = new BackgroundReads();
     return {
       append: (bytes) => this.#attempt(() => fs.writeFileSync((descriptor ??= this.#open()), bytes)),
       // Unwritten pages count towards the memory limit, and the kernel cannot drop them.
       seal: () => this.#later(async () => (isRemoved ? undefined : await fdatasync(descriptor as number))),
       read: (offset, target) => this.#read(descriptor as number, offset, target),
+      readLater: (offset, target, done) => reads.read(descriptor as number, offset, target, done),
       remove: () => {
         isRemoved = true;
-        if (descriptor !== undefined) this.#later(() => close(descriptor as number));
+        if (descriptor !== undefined) reads.close(() => this.#later(() => close(descriptor as number)));
       },
     };
   }

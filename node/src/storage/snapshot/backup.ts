@@ -3,6 +3,7 @@ import type { SnapshotHeader } from './format/header.ts';
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { Observer } from '../../events/replica-events.ts';
 import type { StoreView } from '../../kv/database/store-view.ts';
+import type { BlockReader } from '../../kv/heap/cold/block-reader.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { Paxos } from '../../paxos/paxos.ts';
 import { CopyAllowance, type CopyLimits } from './copy-allowance.ts';
@@ -19,6 +20,8 @@ export interface OpenBackup {
   readonly estimatedBytes: number;
   /** Returns the next chunk, which is valid only until the next call, or undefined after the last one. */
   next(): Uint8Array | undefined;
+  /** Calls back when the next chunk is unlikely to wait for the disk. */
+  whenReady(resume: () => void): void;
   /**
    * Releases the view of the store, which costs memory. Call it once, even if the backup was not read to its
    * end.
@@ -50,6 +53,8 @@ export interface OpenView {
 export interface ViewSource {
   openView(onAbort: () => void): OpenView;
   readonly mustWait: boolean;
+  /** See `BlockReader.isReadingAhead`. */
+  readonly isReadingAhead?: boolean;
 }
 
 export interface BackupOptions extends CopyLimits {
@@ -72,6 +77,14 @@ export class Backups implements BackupSource, ViewSource {
 
   get mustWait(): boolean {
     return this.#applier.isWithinSlot;
+  }
+
+  get isReadingAhead(): boolean {
+    return this.#reader()?.isReadingAhead === true;
+  }
+
+  #reader(): BlockReader | undefined {
+    return this.#applier.store.mover?.tier.reader;
   }
 
   /**
@@ -122,6 +135,7 @@ export class Backups implements BackupSource, ViewSource {
 
   #openWith(header: Omit<SnapshotHeader, 'store'>, onAbort: () => void, agreedVersion?: number): OpenBackup {
     const view = this.#openView(onAbort);
+    const reader = this.#reader();
     const writer = new SnapshotWriter({ ...header, store: view.header }, view, agreedVersion);
     return {
       slot: header.applier.applied,
@@ -130,6 +144,7 @@ export class Backups implements BackupSource, ViewSource {
       keys: view.header.keys,
       estimatedBytes: this.#applier.store.quota.usedBytes,
       next: () => writer.next(),
+      whenReady: (resume) => (reader === undefined ? resume() : reader.afterReadingAhead(resume)),
       close: () => this.#close(view),
     };
   }

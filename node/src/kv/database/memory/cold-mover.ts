@@ -22,7 +22,7 @@ const MEMORY_TO_SIZE_MAX = 1.1;
 export interface MoverOwner {
   readonly work: WorkMeter;
   readonly quota: { readonly usedBytes: number };
-  readonly reclaimer: { readonly allRecords: readonly Records[]; readonly takenBytes: number };
+  readonly reclaimer: { readonly allRecords: readonly Records[] };
 }
 
 interface Task {
@@ -51,9 +51,11 @@ export class ColdMover implements ColdHost {
   step(): boolean {
     this.tier.tidy();
     if (this.#limitBytes() === Infinity) return false;
-    for (const { heap } of this.#owner.reclaimer.allRecords) heap.thawWanted();
-    const isMerging = this.#merge();
-    return this.#empty() !== undefined || isMerging;
+    const { allRecords } = this.#owner.reclaimer;
+    for (const { heap } of allRecords) heap.thawWanted();
+    // The arrival of the blocks starts another turn.
+    const isMerging = !this.tier.reader.isReadingAhead && this.#merge(allRecords);
+    return this.#empty(allRecords) !== undefined || isMerging;
   }
 
   makeRoom(grownBytes: number): void {
@@ -61,12 +63,13 @@ export class ColdMover implements ColdHost {
     this.tier.tidy();
     this.#pauseBytes -= grownBytes;
     const limitBytes = this.#limitBytes();
-    if (limitBytes === Infinity || this.#owner.reclaimer.takenBytes <= limitBytes + this.tier.runBytes / 2)
-      return;
+    if (limitBytes === Infinity) return;
+    const { allRecords } = this.#owner.reclaimer;
+    if (takenBytesOf(allRecords) <= limitBytes + this.tier.runBytes / 2) return;
     let writtenBytes = 0;
     for (let bytes = 0; bytes < VISITED_PER_GROWN * grownBytes; bytes += this.tier.stepBytes) {
-      this.#merge();
-      writtenBytes += this.#empty() ?? Infinity;
+      this.#merge(allRecords);
+      writtenBytes += this.#empty(allRecords) ?? Infinity;
       if (writtenBytes >= WRITTEN_PER_GROWN * grownBytes) return;
     }
   }
@@ -79,10 +82,10 @@ export class ColdMover implements ColdHost {
   }
 
   /** Takes a step in emptying old slabs, and returns the bytes written, or undefined if there is none to take. */
-  #empty(): number | undefined {
-    const task = (this.#emptying ??= this.#planEmptying());
+  #empty(allRecords: readonly Records[]): number | undefined {
+    const task = (this.#emptying ??= this.#planEmptying(allRecords));
     if (task === undefined) return undefined;
-    const { done, value } = this.#advance(task);
+    const { done, value } = advance(task, allRecords);
     if (done !== true) return value;
     this.#emptying = undefined;
     if (!value) this.#pauseBytes = this.tier.runBytes;
@@ -90,9 +93,8 @@ export class ColdMover implements ColdHost {
   }
 
   /** The heap with the oldest slab empties its oldest ones. In the older half, records are marked when used. */
-  #planEmptying(): Task | undefined {
-    const { allRecords, takenBytes } = this.#owner.reclaimer;
-    if (takenBytes <= this.#limitBytes() || this.#pauseBytes > 0) return undefined;
+  #planEmptying(allRecords: readonly Records[]): Task | undefined {
+    if (takenBytesOf(allRecords) <= this.#limitBytes() || this.#pauseBytes > 0) return undefined;
     const { runBytes } = this.tier;
     const all = allRecords
       .flatMap((records) => records.heap.unsettledSlabs.map((slab) => ({ records, slab })))
@@ -116,26 +118,31 @@ export class ColdMover implements ColdHost {
   }
 
   /** Takes a step in merging sparse runs, and returns whether there was one to take. */
-  #merge(): boolean {
-    const task = (this.#merging ??= this.#planMerging());
+  #merge(allRecords: readonly Records[]): boolean {
+    const task = (this.#merging ??= planMerging(allRecords));
     if (task === undefined) return false;
-    const { done, value } = this.#advance(task);
+    const { done, value } = advance(task, allRecords);
     if (done === true) this.#merging = undefined;
     if (value === false) task.records.heap.runs?.postponeReview();
     return true;
   }
+}
 
-  #planMerging(): Task | undefined {
-    for (const records of this.#owner.reclaimer.allRecords) {
-      const runs = records.heap.runs as Runs;
-      const sparse = records.isRetired ? [] : runs.findSparse();
-      if (sparse.length > 0) return { records, move: mergeRuns(records.heap, runs, sparse) };
-    }
-    return undefined;
-  }
+/** The memory of records, including the copies for open views. */
+export function takenBytesOf(allRecords: readonly Records[]): number {
+  return allRecords.reduce((sum, each) => sum + each.heap.capacityBytes + each.indexBytes, 0);
+}
 
-  /** A task ends early if its records have been flushed. */
-  #advance({ records, move }: Task): IteratorResult<number, boolean> {
-    return this.#owner.reclaimer.allRecords.includes(records) ? move.next() : move.return(true);
+function planMerging(allRecords: readonly Records[]): Task | undefined {
+  for (const records of allRecords) {
+    const runs = records.heap.runs as Runs;
+    const sparse = records.isRetired ? [] : runs.findSparse();
+    if (sparse.length > 0) return { records, move: mergeRuns(records.heap, runs, sparse) };
   }
+  return undefined;
+}
+
+/** A task ends early if its records have been flushed. */
+function advance({ records, move }: Task, allRecords: readonly Records[]): IteratorResult<number, boolean> {
+  return allRecords.includes(records) ? move.next() : move.return(true);
 }

@@ -5,7 +5,7 @@
  */
 import { RECLAIMED_PER_TURN } from '../../limits.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import type { ColdMover } from './cold-mover.ts';
+import { type ColdMover, takenBytesOf } from './cold-mover.ts';
 import { MemoryReturn } from './memory-return.ts';
 import type { ChangeFeed } from '../changes/change-feed.ts';
 import type { Databases } from '../databases.ts';
@@ -52,7 +52,7 @@ export class MemoryReclaimer {
 
   /** The memory of `allRecords`, including the copies for open views. */
   get takenBytes(): number {
-    return this.allRecords.reduce((sum, each) => sum + each.heap.capacityBytes + each.indexBytes, 0);
+    return takenBytesOf(this.allRecords);
   }
 
   /**

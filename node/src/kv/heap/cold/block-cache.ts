@@ -7,19 +7,10 @@ import type { Run } from './run.ts';
 
 const FRESH_SHARE = 3 / 4;
 
-export type BlockReader = (run: Run, block: number, target: Uint8Array) => void;
-
 export class BlockCache {
   ring = Slab.ofBytes(0);
-  /** Whether the last call of `load` had to read. */
-  hasMissed = false;
   /** How many bytes have entered the ring. `Run.cachedAt` holds its value when a block did. */
   #front = 0;
-  readonly #read: BlockReader;
-
-  constructor(read: BlockReader) {
-    this.#read = read;
-  }
 
   get bytes(): number {
     return this.ring.units * UNIT;
@@ -31,20 +22,32 @@ export class BlockCache {
     this.#front += this.bytes;
   }
 
-  /** Returns the offset of the block in the ring. */
-  load(run: Run, block: number): number {
-    const size = this.bytes;
-    const cachedAt = run.cachedAt[block] as number;
-    const age = this.#front - cachedAt;
-    this.hasMissed = age > size;
-    if (age <= FRESH_SHARE * size) return cachedAt % size;
+  has(run: Run, block: number): boolean {
+    return this.#front - (run.cachedAt[block] as number) <= this.bytes;
+  }
+
+  /** Whether the block is here, and will stay for a while. */
+  isFresh(run: Run, block: number): boolean {
+    return this.#front - (run.cachedAt[block] as number) <= FRESH_SHARE * this.bytes;
+  }
+
+  /** Returns the bytes of a cached block, which are valid until the cache changes. */
+  peek(run: Run, block: number): Uint8Array {
     const length = run.startOf(block + 1) - run.startOf(block);
-    if ((this.#front % size) + length > size) this.#front += size - (this.#front % size);
-    const offset = this.#front % size;
-    if (this.hasMissed) this.#read(run, block, this.ring.range(offset, length));
-    else this.ring.bytes.copyWithin(offset, cachedAt % size, (cachedAt % size) + length);
+    return this.ring.range((run.cachedAt[block] as number) % this.bytes, length);
+  }
+
+  /** Returns the offset of a cached block in the ring. */
+  use(run: Run, block: number): number {
+    if (!this.isFresh(run, block)) this.add(run, block, this.peek(run, block));
+    return (run.cachedAt[block] as number) % this.bytes;
+  }
+
+  add(run: Run, block: number, bytes: Uint8Array): void {
+    const size = this.bytes;
+    if ((this.#front % size) + bytes.length > size) this.#front += size - (this.#front % size);
+    this.ring.bytes.set(bytes, this.#front % size);
     run.cachedAt[block] = this.#front;
-    this.#front += length;
-    return offset;
+    this.#front += bytes.length;
   }
 }

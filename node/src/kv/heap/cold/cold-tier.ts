@@ -2,9 +2,10 @@
  * The files and the buffers for cold values, which all stores of a process share. Replicas differ in which
  * values are cold, so no reply, charge or digest may depend on that. See docs/internals/cold-data.md.
  */
-import { crc32 } from 'node:zlib';
 import { Slab, UNIT } from '../slab.ts';
 import { BlockCache } from './block-cache.ts';
+import { BlockReader, CACHED_SPANS_MIN } from './block-reader.ts';
+import type { Arrival } from './fetch-queue.ts';
 import { BLOCK_BYTES_MAX, blockOf, offsetOf, REVISION_BYTES, type Run, type RunFiles } from './run.ts';
 
 const KIB = 1024;
@@ -16,8 +17,6 @@ const RUN_SHARE = 1 / 20;
 const CACHE_BYTES_MAX = 1024 * MIB;
 /** The keys of a run are sorted in one step. */
 const RUN_BYTES_MAX = 16 * MIB;
-/** A page stays valid while the next seven blocks are read, as `SequenceCursor` requires. */
-const CACHED_BLOCKS_MIN = 32;
 /** A leaf with several entries always lies in one block. */
 const LONG_BLOCK_BYTES_MIN = 16 * KIB;
 
@@ -27,9 +26,8 @@ export interface ColdFigures {
   fileBytes: number;
   liveBytes: number;
   reads: number;
-  /** The time that the reads have taken. Whoever has a clock adds to it. */
+  /** The time for which reads have blocked the process. Whoever has a clock adds to it. */
   waitedMs: number;
-  writtenBytes: number;
 }
 
 export const NOTHING_COLD: Readonly<ColdFigures> = {
@@ -38,7 +36,6 @@ export const NOTHING_COLD: Readonly<ColdFigures> = {
   liveBytes: 0,
   reads: 0,
   waitedMs: 0,
-  writtenBytes: 0,
 };
 
 export class ColdTier {
@@ -50,11 +47,12 @@ export class ColdTier {
   readonly longBlockBytes: number;
   /** How much is moved to disk at a time. */
   readonly stepBytes: number;
+  readonly reader: BlockReader;
   /** See `locate`. */
   start = 0;
   hasMissed = false;
   readonly #memory: { readonly dataBytes: number };
-  readonly #cache = new BlockCache((run, block, target) => this.#read(run, block, target));
+  readonly #cache = new BlockCache();
   #stage: Slab | undefined;
   /** The divided value that was located last, and those of its blocks that are in `#long`. */
   #divided: { readonly run: Run; readonly block: number; readonly loaded: Set<number> } | undefined;
@@ -69,6 +67,7 @@ export class ColdTier {
     this.blockBytes = blockBytes;
     this.longBlockBytes = Math.max(LONG_BLOCK_BYTES_MIN, 4 * blockBytes);
     this.stepBytes = 8 * blockBytes;
+    this.reader = new BlockReader(this, this.#cache);
   }
 
   /** The memory for the records of a store, their indexes, and the buffers of this class. */
@@ -86,7 +85,7 @@ export class ColdTier {
 
   #cacheBytes(): number {
     const blocks = Math.min(CACHE_BYTES_MAX, this.shareBytes * CACHE_SHARE) / this.longBlockBytes;
-    return Math.max(CACHED_BLOCKS_MIN, Math.floor(blocks)) * this.longBlockBytes;
+    return Math.max(CACHED_SPANS_MIN, Math.floor(blocks)) * this.longBlockBytes;
   }
 
   /** Collects the blocks of one write. */
@@ -117,8 +116,8 @@ export class ColdTier {
     if (this.#cache.bytes === 0) this.#cache.resize(this.#cacheBytes());
     const bytes = REVISION_BYTES + run.lengthOf(place, position);
     if (bytes > this.longBlockBytes) return this.#locateDivided(run, blockOf(place), bytes, from, to);
-    this.start = this.#cache.load(run, blockOf(place)) + offsetOf(position) + REVISION_BYTES;
-    this.hasMissed = this.#cache.hasMissed;
+    this.start = this.reader.load(run, blockOf(place)) + offsetOf(position) + REVISION_BYTES;
+    this.hasMissed = this.reader.isFirstUse;
     return this.#cache.ring;
   }
 
@@ -131,9 +130,14 @@ export class ColdTier {
     const { loaded } = this.#divided;
     const size = this.longBlockBytes;
     const end = Math.min(bytes, REVISION_BYTES + to);
-    for (let index = Math.floor((REVISION_BYTES + from) / size); index * size < end; index += 1) {
+    let index = Math.floor((REVISION_BYTES + from) / size);
+    while (loaded.has(index)) index += 1;
+    if (index * size < end)
+      this.reader.interrupt({ run, first: block + index, end: block + Math.ceil(end / size) });
+    for (; index * size < end; index += 1) {
       if (loaded.has(index)) continue;
-      this.#read(run, block + index, this.#long.range(index * size, Math.min(size, bytes - index * size)));
+      const target = this.#long.range(index * size, Math.min(size, bytes - index * size));
+      this.reader.copy(run, block + index, target);
       loaded.add(index);
     }
     this.start = REVISION_BYTES;
@@ -141,11 +145,11 @@ export class ColdTier {
     return this.#long;
   }
 
-  #read(run: Run, block: number, target: Uint8Array): void {
-    const offset = run.startOf(block);
-    run.file.read(offset, target);
-    this.figures.reads += 1;
-    if (crc32(target) !== run.checksums[block])
-      this.files.damaged(`the block at byte ${offset} does not match its checksum`);
+  /** Begins to read a value into the cache, and makes `arrival` wait for it. */
+  fetch(run: Run, place: number, position: number, arrival: Arrival): void {
+    if (this.#cache.bytes === 0) this.#cache.resize(this.#cacheBytes());
+    const first = blockOf(place);
+    const blocks = Math.ceil((REVISION_BYTES + run.lengthOf(place, position)) / this.longBlockBytes);
+    this.reader.fetch({ run, first, end: first + blocks }, arrival);
   }
 }

@@ -66,10 +66,10 @@ export class RunWriter {
   }
 
   #write(): void {
-    const { stage, figures } = this.#tier;
+    const { stage } = this.#tier;
     if (this.#end > 0 && !this.#hasFailed) {
       this.#hasFailed = !this.#run.file.append(stage.range(0, this.#end));
-      if (!this.#hasFailed) figures.writtenBytes += this.#end;
+      this.#run.isTorn = this.#hasFailed;
     }
     this.#end = this.#blockStart = 0;
   }

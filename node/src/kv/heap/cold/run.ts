@@ -10,7 +10,7 @@
  *     position    offset in the block 15 bits · length 17 bits
  */
 
-/** The only access to the disk. It is synchronous, because a script cannot pause. */
+/** The only access to the disk. Most of it is synchronous, because a script cannot pause. */
 export interface RunFile {
   /** Returns false if the disk has refused the bytes. The file then takes no more. */
   append(bytes: Uint8Array): boolean;
@@ -18,6 +18,8 @@ export interface RunFile {
   seal(): void;
   /** Fills the target, or calls `RunFiles.damaged`. */
   read(offset: number, target: Uint8Array): void;
+  /** Calls back after it has returned, with false if it could not fill the target, as after `remove`. */
+  readLater(offset: number, target: Uint8Array, done: (isRead: boolean) => void): void;
   remove(): void;
 }
 
@@ -63,6 +65,8 @@ export class Run {
   liveBytes = 0;
   newestRevision = 0;
   isSealed = false;
+  /** Set if the disk has refused some of its blocks. No record refers to those. */
+  isTorn = false;
   /** By block. */
   #longLengths: Map<number, number> | undefined;
 
