@@ -18,8 +18,8 @@ import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
 
 const MIB = 1024 * 1024;
 const LIMIT_MIB = Number(process.env['PAXOSKV_TEST_BACKLOG_LIMIT_MIB'] ?? 256);
-const VOLUME_MIB = Number(process.env['PAXOSKV_TEST_VOLUME_MIB'] ?? 2_312);
-const QUOTA_BYTES = Math.floor((VOLUME_MIB - 512) / 6) * MIB;
+const VOLUME_MIB = Number(process.env['PAXOSKV_TEST_VOLUME_MIB'] ?? 1_412);
+const QUOTA_BYTES = Math.floor((VOLUME_MIB - 512) / 3) * MIB;
 const BATCH = 25;
 /** Only a failing run reaches this timeout. */
 const WAIT_MS_MAX = 300_000;

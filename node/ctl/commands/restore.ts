@@ -230,7 +230,11 @@ function fileReader({ line, operands: [file] }: Invocation, progress: Progress):
 async function headerOf(state: ReplicaState, file: string): Promise<SnapshotHeader> {
   try {
     if (file === STANDARD_STREAM) return await state.takeSnapshotFrom(new StreamedFile(process.stdin));
-    return await state.takeSnapshot(new ReadOnlyFiles(path.dirname(file)), path.basename(file));
+    return await state.takeSnapshot(
+      new ReadOnlyFiles(path.dirname(file)),
+      path.basename(file),
+      path.dirname(file),
+    );
   } catch (cause) {
     if (!(cause instanceof Corruption)) throw cause;
     throw new CommandFailure(

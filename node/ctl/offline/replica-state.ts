@@ -4,6 +4,7 @@
  */
 import { tmpdir } from 'node:os';
 import { type Halt, haltText } from '../../lib/admin-api/halt.ts';
+import type { RunSource } from '../../src/kv/database/local-restorer.ts';
 import type { ApplyGate } from '../../src/replica/apply/apply-failure.ts';
 import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts';
 import type { ActiveConfiguration } from '../../src/paxos/configuration.ts';
@@ -18,7 +19,7 @@ import { snapshotName } from '../../src/storage/snapshot/file-name.ts';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import type { ReplicaDirectory } from './replica-directory.ts';
-import { scratchTier } from './scratch-tier.ts';
+import { runsIn, scratchTier } from './scratch-tier.ts';
 
 /** paxosctl has no requests in any log, so it needs no process id. */
 const NO_PROCESS = 0;
@@ -58,13 +59,15 @@ export class ReplicaState {
 
   /**
    * Loads a snapshot, and throws `Corruption` unless it is complete. If it is used, it must be called first.
+   * A local snapshot needs the path of its `directory`.
    */
-  async takeSnapshot(files: Files, name: string): Promise<SnapshotHeader> {
-    return await this.takeSnapshotFrom(await toPromise<File>((done) => files.open(name, done)));
+  async takeSnapshot(files: Files, name: string, directory?: string): Promise<SnapshotHeader> {
+    const file = await toPromise<File>((done) => files.open(name, done));
+    return await this.takeSnapshotFrom(file, directory === undefined ? undefined : runsIn(directory));
   }
 
   /** Like `takeSnapshot`, for a file that is read once from its beginning. Closes the file. */
-  async takeSnapshotFrom(file: Pick<File, 'readInto' | 'close'>): Promise<SnapshotHeader> {
+  async takeSnapshotFrom(file: Pick<File, 'readInto' | 'close'>, runs?: RunSource): Promise<SnapshotHeader> {
     try {
       const { header, store } = await toPromise<RestoredSnapshot>((done) =>
         restoreSnapshot(
@@ -72,6 +75,7 @@ export class ReplicaState {
           // A nested call would grow the stack.
           (offset, target, then) => void setImmediate(() => file.readInto(offset, target, then)),
           done,
+          runs,
         ),
       );
       this.applier.takeOver(header.applier, store);
@@ -104,7 +108,8 @@ export class ReplicaState {
     limits?: ReplayOptions,
   ): Promise<ReplicaState> {
     const state = new ReplicaState(limits);
-    if (directory.covered > 0) await state.takeSnapshot(directory.files, snapshotName(directory.covered));
+    if (directory.covered > 0)
+      await state.takeSnapshot(directory.files, snapshotName(directory.covered), directory.name);
     while (state.applier.applied < directory.chosen) {
       for (const entry of await directory.read(state.applier.applied + 1, directory.chosen))
         state.apply(entry);

@@ -1,9 +1,12 @@
 /** Lets paxosctl load more data than it has memory for. */
-import { totalmem } from 'node:os';
 import { refused } from '../../lib/cli/failure.ts';
 import { memoryBudget } from '../../lib/memory/budget.ts';
+import { memoryLimitBytes } from '../../lib/memory-limit.ts';
+import type { RunSource } from '../../src/kv/database/local-restorer.ts';
 import { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
+import { HeldRuns } from '../../src/kv/heap/cold/held-runs.ts';
 import { DiskRuns } from '../../src/storage/cold/disk-runs.ts';
+import { runName } from '../../src/storage/cold/run-name.ts';
 
 const REMEDY = 'set TMPDIR to a directory on another disk';
 
@@ -17,10 +20,23 @@ export function scratchTier(directory: string): ColdTier {
       );
     hasWarned = true;
   };
-  const damaged = (problem: string): never => {
-    throw refused(`the disk of ${directory} has lost a value: ${problem}`, REMEDY);
+  const damaged = (_serial: number, problem: string): never => {
+    throw refused(`a scratch file in ${directory} has lost a value: ${problem}`, REMEDY);
   };
-  const memoryBytes = Math.min(process.constrainedMemory() || Infinity, totalmem());
-  const runs = new DiskRuns(directory, { refused: warn, damaged });
-  return new ColdTier(runs, memoryBudget({ memoryBytes }));
+  const failed = (serial: number, { message }: Error): never => damaged(serial, message);
+  const runs = new DiskRuns(directory, { refused: warn, damaged, failed }, { isScratch: true });
+  return new ColdTier(runs, memoryBudget({ memoryBytes: memoryLimitBytes() }));
+}
+
+/** The runs beside a local snapshot. They are held for ever, so they are only read. */
+export function runsIn(directory: string): RunSource {
+  const damaged = (serial: number, problem: string): never => {
+    throw refused(
+      `the file ${runName(serial)} in ${directory} cannot be used: ${problem}`,
+      'use the directory of another replica, or a backup',
+    );
+  };
+  const failed = (serial: number, { message }: Error): never => damaged(serial, message);
+  const listener = { damaged, failed, refused: (error: Error) => failed(0, error) };
+  return { files: new DiskRuns(directory, listener), held: new HeldRuns() };
 }

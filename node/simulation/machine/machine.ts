@@ -9,7 +9,8 @@ import { type MemoryBudget, memoryBudget } from '../../lib/memory/budget.ts';
 import { NO_PRESSURE } from '../../src/flow/guard/pressure.ts';
 import type { Observer } from '../../src/events/replica-events.ts';
 import type { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
-import { MemoryRuns, tinyTier } from '../../src/kv/heap/cold/testing/memory-runs.ts';
+import { SimulatedRuns } from '../disk/simulated-runs.ts';
+import { tinyTier } from '../../src/kv/heap/cold/testing/memory-runs.ts';
 import {
   type Ballot,
   BALLOT_NONE,
@@ -54,10 +55,7 @@ const SAFE_QUOTA_FACTORS = [0.75, 1, 2, 4];
 const COPIES_BYTES_CHOICES = [64, 2 ** 28];
 
 /** The memory in which a process keeps values. The rest goes to disk, whatever the quota is. */
-const HOT_BYTES_CHOICES = [0, 0, 2 ** 32];
-const RUN_REFUSAL_CHANCE = 0.02;
-/** How long a background read of a run takes. The rare long ones are overtaken by whole rounds. */
-const RUN_READ_MS_CHOICES = [0, 0.1, 0.1, 1, 1, 1, 3, 20];
+const HOT_BYTES_CHOICES = [0, 0, 2 ** 16, 2 ** 32];
 
 export interface MachineOwner {
   readonly options: ClusterOptions;
@@ -223,7 +221,7 @@ export class Machine {
         dataQuotaBytes: this.#owner.options.dataQuotaBytes,
         standbyNewsMs: this.#owner.options.standbyNewsMs,
         memory,
-        coldTier: this.#chooseColdTier(random.fork('cold'), process.startTimer),
+        coldTier: this.#chooseColdTier(process, random.fork('cold')),
         memoryPressure: NO_PRESSURE,
         makeLinks: (recovered) => this.#attach(process, recovered.replica),
       },
@@ -375,13 +373,8 @@ export class Machine {
     };
   }
 
-  /** Runs vanish with their process. A full disk refuses them, but they take none of its space. */
-  #chooseColdTier(random: Random, after: (delayMs: number, run: () => void) => unknown): ColdTier {
-    const runs = new MemoryRuns();
-    runs.schedule = (complete) => void after(random.pick(RUN_READ_MS_CHOICES), complete);
-    runs.admits = (bytes) =>
-      bytes <= this.disk.capacityBytes - this.disk.usedBytes && !random.chance(RUN_REFUSAL_CHANCE);
-    return tinyTier(random.pick(HOT_BYTES_CHOICES), runs);
+  #chooseColdTier(process: Process, random: Random): ColdTier {
+    return tinyTier(random.pick(HOT_BYTES_CHOICES), new SimulatedRuns(this.disk, process, random));
   }
 
   /** What the replica reports in its hello. */

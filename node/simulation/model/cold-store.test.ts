@@ -1,7 +1,7 @@
 /** A store that keeps its values on disk must be indistinguishable from one that keeps them in memory. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { snapshotOf } from '../../src/storage/snapshot/format/testing/store-snapshots.ts';
+import { localSnapshotOf, snapshotOf } from '../../src/storage/snapshot/format/testing/store-snapshots.ts';
 import { SnapshotRestore } from '../../src/storage/snapshot/restore.ts';
 import { Store } from '../../src/kv/store.ts';
 import { Caller } from '../../src/kv/testing/caller.ts';
@@ -10,6 +10,7 @@ import { commandByName } from '../../src/kv/execution/registry.ts';
 import { BLOCK_IS_MISSING } from '../../src/kv/heap/cold/block-reader.ts';
 import { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
 import { Arrival } from '../../src/kv/heap/cold/fetch-queue.ts';
+import { HeldRuns } from '../../src/kv/heap/cold/held-runs.ts';
 import { MemoryRuns, tinyTier } from '../../src/kv/heap/cold/testing/memory-runs.ts';
 import { Random } from '../random.ts';
 
@@ -57,6 +58,7 @@ function randomCommand(random: Random): string[] {
     () => ['XRANGE', `x${few}`, '-', '+', 'COUNT', '2'],
     () => ['JSON.SET', `j${below(50)}`, '$', JSON.stringify({ a: text(), n: 1 })],
     () => ['JSON.NUMINCRBY', `j${below(50)}`, '$.n', '1'],
+    () => ['FT.SEARCH', 'index', `@f0:{${'y'.repeat(1 + Number(below(60)))}}`],
     () => ['BF.ADD', `b${below(9)}`, member],
     // Some scripts exceed their budget, and are rolled back.
     () => ['EVAL', `${writes} while ARGV[3] == '0' do end`, '0', string, hash, below(8)],
@@ -91,17 +93,26 @@ function reloaded({ store, nowMs }: Caller): Caller {
   return Object.assign(new Caller(restore.store), { nowMs });
 }
 
+/** Loads a local snapshot as a new process would. */
+function restarted(snapshot: Buffer, tier: ColdTier, nowMs: number) {
+  const held = new HeldRuns();
+  const restore = new SnapshotRestore(new Store(undefined, 7, tier), { files: tier.files, held });
+  assert.equal(restore.add(snapshot) ?? restore.finish(), undefined);
+  return { held, caller: Object.assign(new Caller(restore.store), { nowMs }) };
+}
+
 for (const [index, shareBytes] of [0, 2 * MIB].entries()) {
   test(`replies, charges and snapshots do not depend on what is cold, with ${shareBytes} bytes of memory`, () => {
     const random = new Random(2 * SEED + index);
-    const runs = new MemoryRuns();
+    let runs = new MemoryRuns();
     runs.admits = () => !random.chance(0.002);
-    const tier = tinyTier(shareBytes, runs);
+    let tier = tinyTier(shareBytes, runs);
     const plain = new Caller(new Store()).setWorkBudget(20_000);
     let cold = new Caller(new Store(undefined, 7, tier)).setWorkBudget(20_000);
     tier.reader.onFetched = () => undefined;
-    const step = (): void => {
-      const [name = '', ...args] = randomCommand(random);
+    for (const caller of [plain, cold]) caller.call('FT.CREATE index PREFIX 1 h1 SCHEMA f0 TAG f1 TEXT');
+    const step = (command = randomCommand(random)): void => {
+      const [name = '', ...args] = command;
       runs.pendingReads.splice(random.integer(0, 3), 1)[0]?.();
       if (random.chance(0.5)) attempt(cold, name, args);
       const [expected, actual] = [plain, cold].map((caller) => {
@@ -114,13 +125,35 @@ for (const [index, shareBytes] of [0, 2 * MIB].entries()) {
       });
       assert.deepEqual(actual, expected, `${name} ${args.join(' ').slice(0, 80)}`);
     };
-    for (let round = 0; round < 3; round += 1) {
-      for (let count = 0; count < OPERATIONS / 3; count += 1) step();
+    /** Restarts from a snapshot during which commands have run, and replays those. */
+    const restart = (): void => {
       const expected = snapshotOf(plain.store);
-      assert(snapshotOf(cold.store, () => Array.from({ length: 5 }).forEach(step)).equals(expected));
-      cold = reloaded(cold);
+      const [{ nowMs }, later, written] = [cold, [] as string[][], new HeldRuns()];
+      const snapshot = localSnapshotOf(cold.store, written, () => {
+        for (let count = 0; count < 20; count += 1) {
+          const [name = '', ...args] = later[later.push(randomCommand(random)) - 1] ?? [];
+          cold.nowMs += 1;
+          cold.words(name, ...args);
+          cold.store.reclaimer.reclaim();
+        }
+      });
+      runs = runs.copy(written);
+      tier = tinyTier(shareBytes, runs);
+      const { held, caller } = restarted(snapshot, tier, nowMs);
+      cold = caller;
+      tier.reader.onFetched = () => undefined;
+      assert(snapshotOf(cold.store).equals(expected));
+      for (const command of later) step(command);
+      held.release();
+    };
+    for (let round = 0; round < 4; round += 1) {
+      for (let count = 0; count < OPERATIONS / 4; count += 1) step();
+      const expected = snapshotOf(plain.store);
+      assert(snapshotOf(cold.store, () => Array.from({ length: 5 }).forEach(() => step())).equals(expected));
+      if (round % 2 === 0) restart();
+      else cold = reloaded(cold);
     }
-    assert(tier.figures.reads > OPERATIONS / 20, 'the commands have met cold values');
+    assert(tier.figures.reads > OPERATIONS / 40, 'the commands have met cold values');
     cold.call('FLUSHALL');
     runs.completeReads();
     settle(cold.store);
@@ -183,6 +216,48 @@ test('a snapshot of random keys reads each block about once, and brings no value
   const reads = readsOf(() => snapshotOf(store, () => store.reclaimer.reclaim()));
   assert(reads < liveBytes / (25 * 1024), `it took ${reads} reads for ${liveBytes} bytes`);
   assert.equal(figures.liveBytes, liveBytes);
+});
+
+test('a local snapshot and its load read nothing, and keep the runs that the data has left', () => {
+  const { caller, store, runs, figures, readsOf } = realSized();
+  fillList(caller, 3_000, 16_384);
+  for (let number = 0; number < 30_000; number += 1) {
+    caller.words(
+      'HSET',
+      `job:${number}`,
+      'name',
+      'mail',
+      'data',
+      jobOf(number, 1_000 + 2_000 * (number % 3)),
+    );
+    if (number % 300 === 0) caller.call(`HPEXPIRE job:${number} 5000 FIELDS 1 name`);
+  }
+  settle(store);
+  const held = new HeldRuns();
+  let snapshot: Buffer = Buffer.alloc(0);
+  assert.equal(
+    readsOf(() => (snapshot = localSnapshotOf(store, held))),
+    0,
+  );
+  assert(snapshot.length < 40 * MIB, `it has ${snapshot.length} bytes`);
+  assert.match(String(new SnapshotRestore(new Store()).add(snapshot)), /it is not a backup/);
+
+  const expected = snapshotOf(store);
+  const { residentBytes } = store.databases;
+  caller.call('FLUSHALL');
+  settle(store);
+  assert(figures.obsoleteBytes > 90 * MIB);
+  const next = restarted(
+    snapshot,
+    new ColdTier(runs.copy(held), { dataBytes: 40 * MIB }),
+    caller.nowMs,
+  ).caller;
+  assert.equal(next.store.mover?.tier.figures.reads, 0);
+  assert(snapshotOf(next.store).equals(expected));
+  assert.equal(next.store.databases.residentBytes, residentBytes);
+  assert.equal(next.store.storage.records.firstDueMs, caller.nowMs + 5_000);
+  held.release();
+  assert.deepEqual([runs.files.size, figures.fileBytes, figures.obsoleteBytes], [0, 0, 0]);
 });
 
 test('values in use stay in memory while a backlog passes through it', () => {
@@ -262,6 +337,6 @@ test('values stay in memory while the disk is full, and go there when the data g
 test('a flipped bit in a run is reported instead of being returned', () => {
   const { caller, runs } = realSized();
   fillList(caller, 60_000);
-  for (const piece of [...runs.files].flat()) piece[100] = (piece[100] as number) ^ 1;
+  for (const piece of [...runs.files.values()].flat()) piece[100] = (piece[100] as number) ^ 1;
   assert.throws(() => caller.call('LPOS jobs none'), /does not match its checksum/);
 });

@@ -31,4 +31,32 @@ export const COLD_DATA_MUTANTS: readonly Mutant[] = [
     why: 'SameState: the change would be lost with its block',
     seenBy: TWIN_TEST,
   },
+  {
+    name: 'a local snapshot is published before its runs are synced',
+    file: 'src/kv/heap/cold/held-runs.ts',
+    replace: 'for (const { file } of this.#runs) file.sync(synced);',
+    by: 'for (const _run of this.#runs) synced();',
+    why: 'runs-precede-snapshots: a power failure would lose cold values',
+  },
+  {
+    name: 'a local snapshot gives up its runs when it is published',
+    file: 'src/storage/snapshot/snapshots.ts',
+    replace: 'this.#complete.at(-1)?.runs?.release();',
+    by: 'complete.runs?.release();',
+    why: 'runs-precede-snapshots: a restart would miss the runs that the data has left since',
+  },
+  {
+    name: 'a start removes the runs of its snapshot',
+    file: 'src/storage/snapshot/snapshots.ts',
+    replace: 'const obsolete = this.#foundRuns.filter((name) => !needed.has(name));',
+    by: 'const obsolete = this.#foundRuns;',
+    why: 'runs-precede-snapshots: the next start would miss them',
+  },
+  {
+    name: 'a peer that needs a portable snapshot gets none',
+    file: 'src/storage/snapshot/keeper.ts',
+    replace: 'this.#taker.requirePortable(from);',
+    by: '',
+    why: 'a replica that is behind the log would never catch up',
+  },
 ];

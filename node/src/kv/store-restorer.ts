@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { elementMemory, elementPlaces, placesValue } from './pages/collection-value.ts';
 import type { Sequence } from './pages/sequence.ts';
 import type { DatabaseHeader } from './database/database-view.ts';
+import { LocalRestorer, type RunSource } from './database/local-restorer.ts';
 import type { DatabaseStorage } from './database/storage.ts';
 import type { StoreHeader } from './database/store-view.ts';
 import type { LocatedRecord, RecordImage } from './heap/key-record.ts';
@@ -63,6 +64,11 @@ export class StoreRestorer {
     this.#storage = this.store.databases.open(index).storage;
     this.#storage.replacedAt = replacedAt;
     this.#unreservedKeys = keys;
+  }
+
+  /** Returns what takes the records and pages of a local snapshot for the present database. */
+  beginLocal(source: RunSource): LocalRestorer {
+    return new LocalRestorer(this.#reserved().records, this.store.state.revision, source);
   }
 
   #reserved(): DatabaseStorage {

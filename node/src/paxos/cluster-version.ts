@@ -29,6 +29,8 @@ export const SINCE = {
   lapsingExemptions: 8,
   /** The leader proposes a volume quota, up to which the data may exceed the memory. */
   volumeQuota: 8,
+  /** A replica's own snapshots may refer to its runs. */
+  localSnapshots: 8,
 } as const;
 
 /**

@@ -63,7 +63,7 @@ function checkLog(directory: string, names: readonly string[]): void {
 }
 
 function readSnapshotHeader(descriptor: number): void {
-  const verifier = new SnapshotVerifier();
+  const verifier = new SnapshotVerifier(true);
   const piece = Buffer.allocUnsafeSlow(HEADER_READ_BYTES);
   while (!verifier.step()) {
     const bytes = readSync(descriptor, piece);

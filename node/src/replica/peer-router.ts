@@ -174,6 +174,7 @@ export class PeerRouter {
    */
   #serveCatchUp(peer: ReplicaId, from: Slot): void {
     const { snapshots, largeScripts, catchUpServer } = this.#options;
+    snapshots.noteFetch();
     const tooLarge = this.#lastSlotTooLargeFor(peer);
     if (
       from <= tooLarge &&

@@ -5,6 +5,7 @@
 import { Corruption } from '../../lib/errors.ts';
 import type { DigestHistory } from '../kv/state/digest-history.ts';
 import type { SessionLimits } from '../kv/state/session-limits.ts';
+import { HeldRuns } from '../kv/heap/cold/held-runs.ts';
 import { compareBallots, type Slot } from '../paxos/ballot.ts';
 import type { ActiveConfiguration, Member } from '../paxos/configuration.ts';
 import { provenChosen } from '../paxos/acceptor.ts';
@@ -21,7 +22,7 @@ import { REPLAY_BYTES } from './limits.ts';
 import { type AssembledReplica, assembleReplica } from './assemble.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 import { PendingWrites } from './bundles/pending-writes.ts';
-import { restoreSnapshot } from '../storage/snapshot/restore.ts';
+import { type RestoredSnapshot, restoreSnapshot } from '../storage/snapshot/restore.ts';
 
 /** How far the start has come: in bytes of the snapshot, or in slots of the log after it. */
 export interface LoadStep {
@@ -186,7 +187,7 @@ function restore(
   snapshots: Snapshots,
   recovered: Recovered,
   applier: Applier,
-  { onLoading, onProgress }: StartOptions,
+  { onLoading, onProgress, coldTier }: StartOptions,
   done: Done<readonly ActiveConfiguration[]>,
 ): void {
   if (snapshots.newest === undefined) return done(undefined, []);
@@ -197,15 +198,18 @@ function restore(
     onProgress?.({ phase: 'snapshot', done: offset, total: bytes });
     snapshots.readInto(slot, offset, target, then);
   };
-  restoreSnapshot(store, readInto, (error, restored) => {
+  const held = new HeldRuns();
+  const loaded: Done<RestoredSnapshot> = (error, restored) => {
     if (error !== undefined) return done(damaged(slot, error), []);
     const { header } = restored;
     if (header.applier.applied !== slot || header.cluster !== (recovered.cluster ?? header.cluster)) {
       return done(damaged(slot, new Corruption('it belongs to a different slot or cluster')), []);
     }
     applier.takeOver(header.applier, store);
-    done(undefined, header.configurations);
-  });
+    if (header.isLocal !== true) return done(undefined, header.configurations);
+    snapshots.adopt(held, (runsError) => done(runsError && damaged(slot, runsError), header.configurations));
+  };
+  restoreSnapshot(store, readInto, loaded, coldTier && { files: coldTier.files, held });
 }
 
 function damaged(slot: number, cause: Error): Error {

@@ -15,7 +15,7 @@ export function newestSnapshotIn(directory: string): string {
 /** Returns the state in the newest snapshot. */
 export async function snapshotStateOf(directory: string): Promise<ReplicaState> {
   const state = new ReplicaState();
-  await state.takeSnapshot(new ReadOnlyFiles(directory), newestSnapshotIn(directory));
+  await state.takeSnapshot(new ReadOnlyFiles(directory), newestSnapshotIn(directory), directory);
   return state;
 }
 

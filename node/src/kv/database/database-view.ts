@@ -9,7 +9,9 @@ import { childPages } from '../pages/page-layout.ts';
 import { Pages } from '../pages/pages.ts';
 import { Sequence, type SequenceRoot } from '../pages/sequence.ts';
 import type { OrderReader } from '../heap/id-order.ts';
-import { imageOf, type RecordImage } from '../heap/key-record.ts';
+import type { HeldRuns } from '../heap/cold/held-runs.ts';
+import { blockOf, type ColdValue, offsetOf } from '../heap/cold/run.ts';
+import { imageOf, type RecordHead, type RecordImage } from '../heap/key-record.ts';
 import type { RecordHeap } from '../heap/record-heap.ts';
 import { UNMETERED } from '../metering/element-meter.ts';
 import type { Records } from './records.ts';
@@ -32,6 +34,23 @@ export interface DatabaseHeader {
   /** The revision of the last flush or swap, or 0 if there was none. */
   readonly replacedAt: number;
 }
+
+/** A key whose value stays on disk. */
+export interface ColdRecord {
+  readonly head: RecordHead;
+  /** See `Records.dueMsOf`. */
+  readonly dueMs: number;
+  readonly cold: ColdValue;
+}
+
+/** A page of a sequence. A leaf in memory comes in pieces, and has `bytes` in all. */
+export type PageImage =
+  | { readonly node: string }
+  | { readonly cold: ColdValue }
+  | { readonly piece: string; readonly offset: number; readonly bytes: number };
+
+/** A leaf is read in pieces of this size, so that a long one takes several steps. */
+const PIECE_BYTES = 64 * 1024;
 
 /** The records and elements of a database, as a snapshot writer reads them. */
 export type RecordSource = Pick<DatabaseView, 'next' | 'entriesOf' | 'searchIndexes'>;
@@ -84,6 +103,40 @@ export class DatabaseView {
 
   /** Returns an immutable image of the next record in key order, or undefined after the last. */
   next(): RecordImage | undefined {
+    return this.#next(this.#imageOf);
+  }
+
+  /** Like `next`, but refers to a cold value, whose run it adds to `runs`. */
+  nextLocal(runs: HeldRuns): RecordImage | ColdRecord | undefined {
+    const records = this.#records;
+    return this.#next((id) => {
+      if (!records.heap.isCold(id)) return this.#imageOf(id);
+      const head = records.heap.read(id);
+      if (head.type !== 'hash') return { head, dueMs: head.expiresAtMs, cold: this.#referTo(id, runs) };
+      // Once a hash has been changed or deleted, only its value tells when its fields expire.
+      if (records.idOf(head.key) !== id) return this.#imageOf(id);
+      return { head, dueMs: records.dueMsOf(head), cold: this.#referTo(id, runs) };
+    });
+  }
+
+  readonly #imageOf = (id: number): RecordImage => {
+    const { heap } = this.#records;
+    heap.isScanning = true;
+    const image = imageOf(heap.read(id));
+    heap.isScanning = false;
+    return image;
+  };
+
+  #referTo(id: number, runs: HeldRuns): ColdValue {
+    const { heap } = this.#records;
+    const length = heap.valueBytesOf(id);
+    const run = heap.runs?.at(heap.place);
+    assert(run !== undefined && heap.isCold(id), 'runs-outlive-readers: only a cold value has an address');
+    runs.add(run);
+    return { serial: run.file.serial, block: blockOf(heap.place), offset: offsetOf(heap.position), length };
+  }
+
+  #next<Image extends RecordImage | ColdRecord>(read: (id: number) => Image): Image | undefined {
     const id = this.#isClosed ? undefined : this.#nextId();
     if (id === undefined) {
       this.#isRead = true;
@@ -91,19 +144,20 @@ export class DatabaseView {
     }
     const { heap } = this.#records;
     const copy = heap.modifyRevisionOf(id) > this.revision ? this.#copiesOf(id).get(id) : undefined;
-    heap.isScanning = true;
-    const image = imageOf(heap.read(copy ?? id));
-    heap.isScanning = false;
-    assert(
-      image.modifyRevision <= this.revision,
-      'view-keeps: a record changes only after open views have a copy',
-    );
-    this.#lastKey = image.key;
-    if (copy !== undefined) {
-      this.#copiesOf(id).delete(id);
-      heap.remove(copy);
-    }
+    const image = read(copy ?? id);
+    const { key, modifyRevision }: RecordHead = 'head' in image ? image.head : image;
+    assert(modifyRevision <= this.revision, 'view-keeps: a record changes only after open views have a copy');
+    this.#lastKey = key;
+    if (copy !== undefined) this.#dropCopy(id);
     return image;
+  }
+
+  #dropCopy(id: number): void {
+    const copies = this.#copiesOf(id);
+    const copy = copies.get(id);
+    if (copy === undefined) return;
+    copies.delete(id);
+    this.#records.heap.remove(copy);
   }
 
   #nextId(): number | undefined {
@@ -154,24 +208,47 @@ export class DatabaseView {
    */
   sequenceOpener(): (root: SequenceRoot) => Sequence {
     const pages = new Pages(this.#records.heap, refuseChange, refuseChange, {
-      idOf: (page) => this.#copiesOf(page).get(page) ?? page,
+      idOf: (page) => this.#versionOf(page),
       keep: refuseChange,
       needs: refuseChange,
     });
     return (root) => new Sequence(pages, refuseChange, root);
   }
 
-  #takePage(page: number): string {
-    const copies = this.#copiesOf(page);
-    const copy = copies.get(page);
-    const pages = this.#pages;
-    const bytes = pages
-      .locatePart(copy ?? page, 0, this.#records.heap.valueBytesOf(copy ?? page))
-      .latin1Slice(pages.start, pages.end);
-    if (copy !== undefined) {
-      copies.delete(page);
-      this.#records.heap.remove(copy);
+  /**
+   * Yields the pages of a sequence as they were, each node after its children. It adds the runs of the cold
+   * ones to `runs`, and reads none of them. Each sequence can be read only once.
+   */
+  *pagesOf({ page, height }: Omit<SequenceRoot, 'length'>, runs: HeldRuns): Generator<PageImage> {
+    if (height > 0) {
+      const node = this.#takePage(page);
+      for (const child of childPages(node)) yield* this.pagesOf({ page: child, height: height - 1 }, runs);
+      yield { node };
+      return;
     }
+    const { heap } = this.#records;
+    const bytes = heap.valueBytesOf(this.#versionOf(page));
+    if (heap.isCold(this.#versionOf(page))) yield { cold: this.#referTo(this.#versionOf(page), runs) };
+    else
+      for (let offset = 0; offset === 0 || offset < bytes; offset += PIECE_BYTES)
+        yield { piece: this.#partOf(page, offset, Math.min(bytes, offset + PIECE_BYTES)), offset, bytes };
+    this.#dropCopy(page);
+  }
+
+  #versionOf(page: number): number {
+    return this.#copiesOf(page).get(page) ?? page;
+  }
+
+  #partOf(page: number, from: number, to: number): string {
+    const pages = this.#pages;
+    return pages
+      .locatePart(this.#versionOf(page), from, to)
+      .latin1Slice(pages.start + from, pages.start + to);
+  }
+
+  #takePage(page: number): string {
+    const bytes = this.#partOf(page, 0, this.#records.heap.valueBytesOf(this.#versionOf(page)));
+    this.#dropCopy(page);
     return bytes;
   }
 

@@ -25,7 +25,7 @@ import { type ColdHost, RecordHeap } from '../heap/record-heap.ts';
 import { CreationPlaces, KeyPlaces } from '../heap/record-places.ts';
 import type { UsageMarks } from '../heap/usage-marks.ts';
 import type { StoredType, ValueType } from '../heap/value-type.ts';
-import { headBytesOf } from './resident-size.ts';
+import { headBytesOf, treeBytesOf } from './resident-size.ts';
 import { SlotCounts } from './slot-counts.ts';
 import { LongStringRecord } from './strings/long-string-record.ts';
 import { type PiecesPlace, StringPieces } from './strings/string-pieces.ts';
@@ -37,8 +37,6 @@ import { cursorMemory, indexMemory } from './index-memory.ts';
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
 
-/** The value of a collection in sequences is hardly ever longer. */
-const PLACES_BYTES_MAX = 128;
 /** A collection with more leaves than this is not written together with its key. */
 const FIRST_PAGES_MAX = 16;
 
@@ -211,7 +209,7 @@ export class Records {
   }
 
   /** The earliest expiry time of a record or its fields, or 0 if there is none. */
-  dueMsOf({ id, expiresAtMs }: KeyRecord): number {
+  dueMsOf({ id, expiresAtMs }: KeyRecord<StoredType>): number {
     return this.#expiryOf(expiresAtMs).dueMsOf(id);
   }
 
@@ -294,14 +292,13 @@ export class Records {
    */
   firstPagesOf(id: number): number[] {
     const { heap } = this;
-    if (heap.typeOf(id) === 'string' || heap.valueBytesOf(id) > PLACES_BYTES_MAX) return [];
-    heap.isScanning = true;
+    if (!heap.pointsToPages(id)) return [];
     const pages = (elementPlaces(heap.valueOf(id))?.roots ?? []).flatMap(({ page, height }) => {
-      if (height !== 1 || !heap.isLeaving(page) || !heap.isPage(page)) return [page];
+      if (height !== 1 || !heap.isLeaving(page) || !heap.isPage(page) || !heap.pointsToPages(page))
+        return [page];
       const isSmall = heap.valueBytesOf(page) <= FIRST_PAGES_MAX * CHILD_BYTES;
-      return isSmall ? [page, ...childPages(heap.valueOf(page))] : [page];
+      return isSmall ? childPages(heap.valueOf(page)) : [];
     });
-    heap.isScanning = false;
     return pages.filter((page) => page >= 0 && page < heap.idLimit);
   }
 
@@ -311,6 +308,7 @@ export class Records {
     if (typeof contents === 'string' || encodedBytes(contents) !== heap.valueBytesOf(id)) {
       this.setValue(id, valueOfContents(contents));
     } else {
+      this.#growHeads(treeBytesOf(contents) - treeBytesOf(this.contentsOf(id)));
       heap.makeWritable(id);
       const ownAt = writePlaces(heap.locateWords(id), heap.start, contents);
       if (ownAt < heap.end) heap.locate(id).latin1Write(contents.own, ownAt, heap.end - ownAt);
@@ -363,6 +361,16 @@ export class Records {
     const expiries = hashExpiries(type, value);
     if (expiries !== undefined) this.#noteDue(id, image.expiresAtMs, expiries.firstMs);
     this.byKey.reclaim(RECLAIMED_PER_CHANGE);
+  }
+
+  /** Like `add`, for a value of `length` bytes that is on disk already. `dueMs` is as in `dueMsOf`. */
+  addCold(head: RecordHead, length: number, dueMs: number, place: number, position: number): void {
+    const id = this.#enter(head, 0);
+    this.#resizeValue(0, length);
+    this.heap.makeCold(id, place, position);
+    this.#index.add(id, this.#index.hash(head.key));
+    if (head.type !== 'string') this.setType(id, head.type);
+    if (dueMs !== head.expiresAtMs) this.#noteDue(id, head.expiresAtMs, dueMs);
   }
 
   /** Like `add`, for many strings whose values are in `source`. */
@@ -434,6 +442,7 @@ export class Records {
   }
 
   remove(id: number, key: string): void {
+    this.#countTrees(id, -1);
     this.#recent.delete(id);
     this.#count(this.heap.typeOf(id), -1);
     const valueBytes = this.heap.valueBytesOf(id);
@@ -471,7 +480,15 @@ export class Records {
   setType(id: number, type: StoredType): void {
     this.#count(this.heap.typeOf(id), -1);
     this.#count(type, 1);
+    this.#countTrees(id, -1);
     this.heap.setType(id, type);
+    this.#countTrees(id, 1);
+  }
+
+  #countTrees(id: number, sign: 1 | -1): void {
+    if (!this.heap.pointsToPages(id)) return;
+    const bytes = treeBytesOf(this.#recent.get(id) ?? contentsOfValue(this.heap.valueOf(id)));
+    if (bytes > 0) this.#growHeads(sign * bytes);
   }
 
   #count(type: StoredType, change: number): void {
@@ -479,9 +496,12 @@ export class Records {
   }
 
   setValue(id: number, value: string): void {
+    const isString = this.heap.typeOf(id) === 'string';
+    if (!isString) this.#countTrees(id, -1);
     this.#recent.delete(id);
     this.#resizeValue(this.heap.valueBytesOf(id), value.length);
     this.heap.setValue(id, value);
+    if (!isString) this.#countTrees(id, 1);
   }
 
   append(id: number, tail: string): void {

@@ -4,12 +4,24 @@
  */
 import { RESIDENT_VALUE_BYTES_MAX } from '../heap/record-heap.ts';
 import { STUB_BYTES } from '../heap/slab.ts';
+import type { Contents } from '../pages/collection-value.ts';
+import { SHORT_ENTRY_BYTES_MAX } from '../pages/long-entry.ts';
 
 /** The header of a record, and its entries in the indexes. */
 const KEY_BYTES = 120;
 const EXPIRY_BYTES = 16;
 /** The addresses of pages and the tables of blocks. */
 const CONTENT_SHARE = 1 / 128;
+
+/** An inner node with the addresses of its leaves, which each sequence needs once it exceeds one leaf. */
+const TREE_BYTES = 112;
+
+/** The part of a collection's pages that stays in memory, however few they are. */
+export function treeBytesOf(contents: Contents): number {
+  return typeof contents === 'string' || contents.bytes <= SHORT_ENTRY_BYTES_MAX
+    ? 0
+    : TREE_BYTES * contents.roots.length;
+}
 
 /** The part of a record that stays in memory. */
 export function headBytesOf(keyBytes: number, valueBytes: number, expiresAtMs: number): number {

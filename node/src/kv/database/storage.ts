@@ -112,7 +112,8 @@ export class DatabaseStorage {
   /** Frees the elements or pieces that a record holds outside of its value. */
   releaseElements(record: KeyRecord): void {
     if (record instanceof LongStringRecord) return this.#releasePieces(record);
-    const places = record.type === 'string' ? '' : this.#records.contentsOf(record.id);
+    const isPacked = record.type === 'string' || this.#records.heap.isCold(record.id);
+    const places = isPacked ? '' : this.#records.contentsOf(record.id);
     if (typeof places === 'string') return;
     const bytes = contentsMemory(record.type, places);
     this.#records.addElementBytes(-bytes);

@@ -38,7 +38,7 @@ import {
   valueStartAt,
   VERSION,
 } from './slab.ts';
-import { STORED_TYPES, type StoredType } from './value-type.ts';
+import { SEQUENCES_TAG, STORED_TYPES, type StoredType } from './value-type.ts';
 
 const TYPE_SHIFT = 28;
 const DUE_MASK = (1 << TYPE_SHIFT) - 1;
@@ -583,7 +583,36 @@ export class RecordHeap extends RecordSpace {
 
   /** The record must be in memory. */
   canBeCold(id: number): boolean {
-    return this.isPage(id) || (!this.isCold(id) && this.valueBytesOf(id) > RESIDENT_VALUE_BYTES_MAX);
+    if (this.isCold(id) || this.pointsToPages(id)) return false;
+    return this.isPage(id) || this.valueBytesOf(id) > RESIDENT_VALUE_BYTES_MAX;
+  }
+
+  /**
+   * Whether the record is an inner node of a tree, or a key with the roots of trees. The ids of pages do not
+   * outlast the process, so such a record is never cold.
+   */
+  pointsToPages(id: number): boolean {
+    if (this.isCold(id) || this.typeOf(id) === 'string') return false;
+    if (this.isPage(id)) return true;
+    const slab = this.slabOf(id);
+    return slab.bytes[valueStartAt(slab, this.foundUnit)] === SEQUENCES_TAG;
+  }
+
+  /** Like `addPage`, for an inner node. A leaf has the type of a string. */
+  addNode(value: string, revision: number): number {
+    const id = this.addPage(value, revision);
+    this.setType(id, 'pieces');
+    return id;
+  }
+
+  /** Adds a leaf that is on disk already. */
+  addColdPage(place: number, position: number): number {
+    const id = this.addresses.take();
+    this.#count += 1;
+    this.#runs().hold(place, position);
+    this.addresses.set(id, place, position);
+    this.foundId = NONE;
+    return id;
   }
 
   /** Yields the ids in a leaving slab, some of which may have been freed or moved. */

@@ -22,6 +22,9 @@ export const STORED_TYPES = [
 
 export type StoredType = (typeof STORED_TYPES)[number];
 
+/** The first byte of a value that points to pages, unless its type is `string`. */
+export const SEQUENCES_TAG = 1;
+
 export function valueTypeOf(type: StoredType): ValueType {
   return type === 'pieces' ? 'string' : type;
 }

@@ -11,11 +11,11 @@
  * Page numbers are meaningless outside this process. A snapshot stores zeros in their place, and keeps the
  * elements in a separate section.
  */
-import type { StoredType } from '../heap/value-type.ts';
+import { SEQUENCES_TAG, type StoredType } from '../heap/value-type.ts';
 import type { SequenceRoot } from './sequence.ts';
 
 const PACKED = '\0';
-const SEQUENCES = '\u0001';
+const SEQUENCES = String.fromCharCode(SEQUENCES_TAG);
 const PACKED_SORTED = '\u0002';
 const COUNT_AT = 7;
 const ROOTS_AT = 8;
@@ -85,7 +85,7 @@ export function placesValue(places: ElementPlaces): string {
 
 /** Writes the value up to the type's additional data, and returns the offset at which that data belongs. */
 export function writePlaces(target: DataView, start: number, { bytes, roots }: ElementPlaces): number {
-  target.setUint8(start, SEQUENCES.charCodeAt(0));
+  target.setUint8(start, SEQUENCES_TAG);
   target.setUint32(start + 1, bytes, true);
   target.setUint16(start + 5, bytes / 2 ** 32, true);
   target.setUint8(start + COUNT_AT, roots.length);

@@ -1,5 +1,5 @@
 /**
- * The bytes of the pages of a sequence. They never leave the process.
+ * The bytes of the pages of a sequence. Runs and local snapshots store them, but they never leave the replica.
  *
  *     leaf    the entries, each with its length in front (`entry-text.ts`)
  *     node    its children, each: page 4 · first leaf below it 4 · entries below it 4 ·

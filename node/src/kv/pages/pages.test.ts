@@ -26,6 +26,11 @@ class CountedPages extends Pages {
     return super.create(bytes);
   }
 
+  override createNode(bytes: string): number {
+    this.count += 1;
+    return super.createNode(bytes);
+  }
+
   override createLong(parts: readonly string[], bytes: number): number {
     this.count += 1;
     return super.createLong(parts, bytes);

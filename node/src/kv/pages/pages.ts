@@ -88,7 +88,11 @@ export class Pages {
     this.#heap.prefetchParts(this.#history.idOf(id), entries);
   }
 
-  /** `roomBytes` is the size that the page is expected to reach. */
+  createNode(bytes: string): number {
+    return this.#created(this.#heap.addNode(bytes, this.#revision()));
+  }
+
+  /** Creates a leaf. `roomBytes` is the size that it is expected to reach. */
   create(bytes: string, roomBytes?: number): number {
     return this.#created(this.#heap.addPage(bytes, this.#revision(), roomBytes));
   }

@@ -181,7 +181,6 @@ export class SequenceCursor {
 
   /** Descends to the last child whose first entry is not greater than the target. */
   #seekChild(compare: CompareEntry, prefix: number | undefined): void {
-    // A search reads at most seven leaves here, which cannot displace a cold node from the cache.
     const node = this.#pages.locateWords(this.#page);
     const { start, end } = this.#pages;
     let low = 1;

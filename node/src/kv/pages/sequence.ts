@@ -172,7 +172,7 @@ export class Sequence {
   *#copyTo(target: Sequence, { page, height, length }: SequenceRoot): Generator<number, SequenceRoot> {
     let text = '';
     if (height === 0) {
-      yield this.#bytesOf(page);
+      yield this.#pages.lengthOf(page);
       if (isLongLeaf(this.#pages, page, this.#sizes.leafBytes))
         return { page: target.#pages.duplicate(this.#pages, page), height, length };
       text = this.#pages.bytesOf(page);
@@ -186,7 +186,11 @@ export class Sequence {
         });
       }
     }
-    return { page: target.#pages.create(text), height, length };
+    return {
+      page: height === 0 ? target.#pages.create(text) : target.#pages.createNode(text),
+      height,
+      length,
+    };
   }
 
   insert(position: number, entry: NewEntry): void {
@@ -276,7 +280,7 @@ export class Sequence {
   #addLevel(added?: Child): void {
     const first = this.#firstLeaf(this.#root, this.#height);
     const left = { page: this.#root, firstLeaf: first, count: this.#length - (added?.count ?? 0) };
-    this.#root = this.#pages.create(
+    this.#root = this.#pages.createNode(
       this.#childText(left) + (added === undefined ? '' : this.#childText(added)),
     );
     this.#height += 1;
@@ -409,25 +413,19 @@ export class Sequence {
       const first = entryAt(bytes, this.#pages.start, from);
       return entryAt(bytes, first, to - from) - first;
     }
-    const nodeBytes = this.#bytesOf(page);
     let total = 0;
     let before = 0;
-    let bytes = this.#pages.locate(page);
-    let { start } = this.#pages;
-    for (let offset = 0; offset < nodeBytes && before < to; offset += CHILD_BYTES) {
-      const at = start + offset;
+    const bytes = this.#pages.locate(page);
+    const { start, end } = this.#pages;
+    for (let at = start; at < end && before < to; at += CHILD_BYTES) {
       const count = wordAt(bytes, at + COUNT);
       const first = Math.max(from - before, 0);
       const last = Math.min(to - before, count);
       before += count;
       if (first >= last) continue;
       const child = wordAt(bytes, at);
-      if (height > 1 || last - first < count) {
-        total += this.#bytesBetween(child, height - 1, first, last);
-        // Reading the subtree may have displaced a cold node from the cache.
-        bytes = this.#pages.locate(page);
-        ({ start } = this.#pages);
-      } else total += this.#bytesOf(child);
+      const isWholeLeaf = height === 1 && last - first === count;
+      total += isWholeLeaf ? this.#pages.lengthOf(child) : this.#bytesBetween(child, height - 1, first, last);
     }
     return total;
   }
@@ -444,7 +442,7 @@ export class Sequence {
     if (height === 0) return this.#insertIntoLeaf(page, count, position, insertion as string);
     const { index, child, before } = this.#childAt(page, count, position);
     const roomBytes = this.#length >= ROOMY_LEAVES_MIN * child.count ? endLeafBytes : undefined;
-    const isBeforeLong = position === before && this.#bytesOf(child.page) > this.#sizes.leafBytes;
+    const isBeforeLong = position === before && this.#pages.lengthOf(child.page) > this.#sizes.leafBytes;
     if (height === 1 && (typeof insertion === 'number' || roomBytes !== undefined || isBeforeLong)) {
       const leaf = typeof insertion === 'number' ? insertion : this.#pages.create(insertion, roomBytes);
       this.#addLeaf(page, index, child, position - before, leaf);
@@ -536,7 +534,7 @@ export class Sequence {
     const firstLeaf = wordAt(bytes, at + FIRST_LEAF);
     const tail = bytes.latin1Slice(at, end);
     this.#pages.splice(page, at - start, end - at, '');
-    return { page: this.#pages.create(tail), firstLeaf, count };
+    return { page: this.#pages.createNode(tail), firstLeaf, count };
   }
 
   /** Removes a range from a page with `length` entries below it. At least one entry must remain. */
@@ -599,8 +597,8 @@ export class Sequence {
       if (index < 0 || index + 1 >= children.length) continue;
       const left = children[index] as Child;
       const right = children[index + 1] as Child;
-      const bytes = this.#bytesOf(left.page);
-      const bytesOfBoth = bytes + this.#bytesOf(right.page);
+      const bytes = this.#pages.lengthOf(left.page);
+      const bytesOfBoth = bytes + this.#pages.lengthOf(right.page);
       const isSmall =
         height === 0
           ? bytesOfBoth <= this.#sizes.leafBytes / 2 &&
@@ -611,10 +609,6 @@ export class Sequence {
       this.#pages.remove(right.page);
       children.splice(index, 2, { ...left, count: left.count + right.count });
     }
-  }
-
-  #bytesOf(page: number): number {
-    return this.#pages.lengthOf(page);
   }
 
   #childrenOf(page: number, from = 0, to = this.#sizes.children): Child[] {

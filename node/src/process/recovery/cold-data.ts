@@ -1,9 +1,13 @@
 /** Lets the store keep values in the data directory, and tells how much data that directory can hold. */
+import { renameSync } from 'node:fs';
+import path from 'node:path';
 import { LogThrottle } from '../../../lib/logging/log-throttle.ts';
 import { ColdTier } from '../../kv/heap/cold/cold-tier.ts';
 import { DiskSpace } from '../../observe/disk-space.ts';
 import type { Volume } from '../../replica/members/memory-updates.ts';
 import { DiskRuns } from '../../storage/cold/disk-runs.ts';
+import { damagedRunName, runName } from '../../storage/cold/run-name.ts';
+import { isMissing } from '../../storage/failures.ts';
 import { inspectDisk, isOwnVolume, quotaOfDisk, quotaOfVolume } from '../../storage/cold/volume-quota.ts';
 import { EXIT_TRY_AGAIN } from '../exit-codes.ts';
 import type { Setup } from '../setup/setup.ts';
@@ -26,16 +30,34 @@ export function openColdTier({
           `cannot move values to disk, so they stay in memory: ${message}. Enlarge the volume`,
         );
     },
-    damaged: (problem) =>
+    damaged: (serial, problem) => {
+      const remark = setAside(options.directory, serial);
+      return exit.end(
+        EXIT_TRY_AGAIN,
+        'cold-data-damaged',
+        `the file ${runName(serial)} is damaged, so this replica is stopping: ${problem}${remark}. If its snapshot needs that file, its next start refuses the directory, and the replica must be replaced. Check its disk`,
+      );
+    },
+    failed: (serial, { message }) =>
       exit.end(
         EXIT_TRY_AGAIN,
         'cold-data-damaged',
-        `the disk has lost a value, so this replica is stopping: ${problem}. Its next start rebuilds all values from the snapshot and the log. If this recurs, replace the disk`,
+        `the disk has failed for the file ${runName(serial)}, so this replica is stopping: ${message}. If this recurs, replace the replica`,
       ),
     read: (durationMs) => (tier.figures.waitedMs += durationMs),
   });
   const tier: ColdTier = new ColdTier(runs, memory.budget.shares);
   return tier;
+}
+
+/** Renames a damaged run. Returns an addition to the log message if that fails. */
+function setAside(directory: string, serial: number): string {
+  try {
+    renameSync(path.join(directory, runName(serial)), path.join(directory, damagedRunName(serial)));
+    return '';
+  } catch (error) {
+    return isMissing(error as Error) ? '' : `, and it cannot be renamed: ${(error as Error).message}`;
+  }
 }
 
 export function watchVolume({ directory, volumeBytes }: Setup['options']): Volume {

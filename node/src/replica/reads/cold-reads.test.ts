@@ -118,7 +118,7 @@ test('a waiting read sees the flush that has removed its run', () => {
 
 test('a read whose fetches always fail ends with a synchronous read', () => {
   const { runs, connect, send, finish } = setUp();
-  for (const piece of [...runs.files].flat()) piece.fill('x');
+  for (const piece of [...runs.files.values()].flat()) piece.fill('x');
   send(connect(), ['GET', 'a']);
   assert.throws(finish, /a read has failed/);
   assert.equal(runs.blockingReads, 1);

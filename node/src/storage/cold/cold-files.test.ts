@@ -1,43 +1,58 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
+import { crc32 } from 'node:zlib';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { DiskRuns } from './disk-runs.ts';
+import { RunVerifier } from './run-verifier.ts';
 import { isInVolume, quotaOfDisk } from './volume-quota.ts';
 
 const MIB = 1024 * 1024;
 const GIB = 1024 * MIB;
 
-const damaged = (problem: string): never => assert.fail(problem);
+const damaged = (_serial: number, problem: string): never => assert.fail(problem);
+const failed = (_serial: number, error: Error): never => assert.fail(error);
 
-function runsIn(directory: string) {
+function runsIn(directory: string, isScratch = false) {
   const refusals: string[] = [];
-  return {
-    refusals,
-    runs: new DiskRuns(directory, { refused: ({ message }) => refusals.push(message), damaged }),
-  };
+  const refused = ({ message }: Error): number => refusals.push(message);
+  return { refusals, runs: new DiskRuns(directory, { refused, damaged, failed }, { isScratch }) };
 }
 
-test('a run returns what was appended, leaves no name behind, and reports a missing end', (t) => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-runs-'));
-  t.after(() => rmSync(directory, { recursive: true }));
-  const file = runsIn(directory).runs.create();
-  assert(file.append(Buffer.from('first ')));
+for (const isScratch of [false, true])
+  test(`a ${isScratch ? 'scratch' : 'named'} run returns what was appended, and reports a missing end`, async (t) => {
+    const directory = temporaryDirectory(t, 'runs');
+    const file = runsIn(directory, isScratch).runs.create();
+    assert(file.append(Buffer.from('first ')));
+    const target = Buffer.alloc(4);
+    file.read(0, target);
+    assert(file.append(Buffer.from('second')));
+    file.seal();
+    await new Promise<void>((resolve) => file.sync(resolve));
+    file.read(4, target);
+    assert.equal(target.toString(), 't se');
+    assert.deepEqual(readdirSync(directory), isScratch ? [] : ['cold-000000000001']);
+    assert.throws(() => file.read(10, target), /ends within the block at byte 10/);
+    file.remove();
+    await new Promise<void>((resolve) => file.sync(resolve));
+    assert.deepEqual(readdirSync(directory), []);
+  });
+
+test('a later process reads the runs of an earlier one, and reuses none of their names', (t) => {
+  const directory = temporaryDirectory(t, 'runs');
+  writeFileSync(path.join(directory, 'cold-000000000004'), 'kept');
+  writeFileSync(path.join(directory, 'cold-000000000007.damaged'), 'lost');
+  const { runs } = runsIn(directory);
   const target = Buffer.alloc(4);
-  file.read(0, target);
-  assert(file.append(Buffer.from('second')));
-  file.seal();
-  file.read(4, target);
-  assert.equal(target.toString(), 't se');
-  assert.deepEqual(readdirSync(directory), []);
-  assert.throws(() => file.read(10, target), /ends within the block at byte 10/);
-  file.remove();
+  runs.open(4).read(0, target);
+  assert.equal(target.toString(), 'kept');
+  assert.throws(() => runs.open(7).read(0, target), /it is missing/);
+  assert.equal(runs.create().serial, 8);
 });
 
-test('a background read that is in flight survives the removal of its run, and a later one fails', async (t) => {
-  const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-runs-'));
-  t.after(() => rmSync(directory, { recursive: true }));
+test('a background read fails beyond the end of its run, and after its removal', async (t) => {
+  const directory = temporaryDirectory(t, 'runs');
   const file = runsIn(directory).runs.create();
   assert(file.append(Buffer.from('first second')));
   const readLater = async (offset: number): Promise<string | false> => {
@@ -47,28 +62,44 @@ test('a background read that is in flight survives the removal of its run, and a
     });
     return isRead && target.toString();
   };
-  const reads = [readLater(4), readLater(10)];
+  assert.deepEqual(await Promise.all([readLater(4), readLater(10)]), ['t se', false]);
   file.remove();
-  assert.deepEqual(await Promise.all([...reads, readLater(4)]), ['t se', false, false]);
+  await new Promise<void>((resolve) => file.sync(resolve));
+  assert.deepEqual(await readLater(4), false);
 });
 
-test('a disk that takes no file refuses the bytes', () => {
-  const { runs, refusals } = runsIn(path.join(import.meta.filename, 'no-directory'));
+test('a disk that takes no file refuses the bytes', (t) => {
+  const { runs, refusals } = runsIn(path.join(temporaryDirectory(t, 'runs'), 'no-directory'), true);
   const file = runs.create();
   assert.equal(file.append(Buffer.from('bytes')), false);
-  assert.match(refusals.join(''), /ENOTDIR/);
+  assert.match(refusals.join(''), /ENOENT/);
   file.remove();
 });
 
-test('a replica takes a sixth of its own volume, and a small share of any other disk', () => {
+test('the verifier of a run takes pieces of any size, and finds a changed or missing byte', () => {
+  const blocks = { ends: [5, 6, 11], checksums: ['first', ' ', 'third'].map((text) => crc32(text)) };
+  const verify = (text: string, pieceBytes: number): void => {
+    const verifier = new RunVerifier(blocks);
+    for (let at = 0; at < text.length; at += pieceBytes)
+      verifier.verify(Buffer.from(text.slice(at, at + pieceBytes)));
+    verifier.finish();
+  };
+  for (const pieceBytes of [1, 4, 100]) {
+    verify('first third, and what came later', pieceBytes);
+    assert.throws(() => verify('first thirD', pieceBytes), /the block at byte 6 does not match/);
+    assert.throws(() => verify('first thir', pieceBytes), /it has 10 bytes instead of 11/);
+  }
+});
+
+test('a replica takes a third of its own volume, and a small share of any other disk', () => {
   for (const [totalBytes, usableBytes, isVolume, quotaBytes] of [
-    [10 * GIB, 9.4 * GIB, true, 1_621 * MIB],
+    [10 * GIB, 9.4 * GIB, true, 3_242 * MIB],
     [400 * MIB, 400 * MIB, true, 0],
     [10 * GIB, 5 * GIB, true, 128 * MIB],
     [50 * GIB, 49 * GIB, false, GIB],
     [4_000 * GIB, 3_000 * GIB, false, 2 * GIB],
     [0, 0, false, 0],
-    [2 ** 63, 2 ** 63, true, 44_739_157 * MIB],
+    [2 ** 63, 2 ** 63, true, 89_478_314 * MIB],
   ] as const)
     assert.equal(quotaOfDisk({ totalBytes, usableBytes, isVolume }), quotaBytes);
 });

@@ -1,13 +1,14 @@
 /**
- * Keeps runs in files that have no name, so the kernel removes them however the process ends. They are never
- * needed after a restart, which loads the snapshot and replays the log.
+ * Keeps runs in a directory. A file is open only while it is written or read, so any number of runs takes only
+ * a few descriptors.
  */
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { RunFile, RunFiles } from '../../kv/heap/cold/run.ts';
-import { BackgroundReads } from './background-reads.ts';
+import { isMissing } from '../failures.ts';
+import { lastRunSerial, runName } from './run-name.ts';
 
 const fdatasync = promisify(fs.fdatasync);
 const close = promisify(fs.close);
@@ -15,74 +16,140 @@ const close = promisify(fs.close);
 export interface RunListener {
   /** The values stay in memory. */
   refused(error: Error): void;
-  damaged(problem: string): never;
+  /** The file is missing, or differs from what was written. */
+  damaged(serial: number, problem: string): never;
+  /** A read or a sync has failed, which need not happen again. */
+  failed(serial: number, error: Error): never;
   /** Gets the time for which a read has blocked the process. */
   read?(durationMs: number): void;
 }
 
-export class DiskRuns implements RunFiles {
-  readonly #directory: string;
-  readonly #listener: RunListener;
+/** What the files of one directory share. */
+interface Place {
+  readonly directory: string;
+  readonly listener: RunListener;
+  /** Scratch files have no name, so the kernel removes them however the process ends. */
+  readonly isScratch: boolean;
   /** One operation at a time, so that they leave the other threads of the pool to the log. */
-  #background = Promise.resolve();
+  background: Promise<void>;
+}
 
-  constructor(directory: string, listener: RunListener) {
-    this.#directory = directory;
-    this.#listener = listener;
-  }
+export class DiskRuns implements RunFiles {
+  readonly #place: Place;
+  #lastSerial: number | undefined;
 
-  damaged(problem: string): never {
-    return this.#listener.damaged(problem);
+  constructor(directory: string, listener: RunListener, { isScratch = false } = {}) {
+    this.#place = { directory, listener, isScratch, background: Promise.resolve() };
   }
 
   create(): RunFile {
-    let descriptor: number | undefined;
-    let isRemoved = false;
-    const reads = new BackgroundReads();
-    return {
-      append: (bytes) => this.#attempt(() => fs.writeFileSync((descriptor ??= this.#open()), bytes)),
-      // Unwritten pages count towards the memory limit, and the kernel cannot drop them.
-      seal: () => this.#later(async () => (isRemoved ? undefined : await fdatasync(descriptor as number))),
-      read: (offset, target) => this.#read(descriptor as number, offset, target),
-      readLater: (offset, target, done) => reads.read(descriptor as number, offset, target, done),
-      remove: () => {
-        isRemoved = true;
-        if (descriptor !== undefined) reads.close(() => this.#later(() => close(descriptor as number)));
-      },
-    };
+    const { directory, isScratch } = this.#place;
+    this.#lastSerial = (this.#lastSerial ?? (isScratch ? 0 : lastRunSerial(fs.readdirSync(directory)))) + 1;
+    return this.open(this.#lastSerial);
   }
 
-  #open(): number {
-    const file = path.join(this.#directory, `cold-${randomUUID()}.tmp`);
-    const descriptor = fs.openSync(file, 'wx+', 0o600);
-    fs.unlinkSync(file);
-    return descriptor;
+  open(serial: number): RunFile {
+    return new DiskRun(this.#place, serial);
+  }
+}
+
+class DiskRun implements RunFile {
+  readonly serial: number;
+  readonly #place: Place;
+  readonly #path: string;
+  /** Defined from the first append until the run is sealed and durable, or a scratch file is removed. */
+  #descriptor: number | undefined;
+  #isRemoved = false;
+
+  constructor(place: Place, serial: number) {
+    this.serial = serial;
+    this.#place = place;
+    this.#path = path.join(place.directory, place.isScratch ? `cold-${randomUUID()}.tmp` : runName(serial));
   }
 
-  #attempt(write: () => void): boolean {
+  append(bytes: Uint8Array): boolean {
     try {
-      write();
+      if (this.#descriptor === undefined) {
+        this.#descriptor = fs.openSync(this.#path, 'wx+', 0o600);
+        if (this.#place.isScratch) fs.unlinkSync(this.#path);
+      }
+      fs.writeFileSync(this.#descriptor, bytes);
       return true;
     } catch (error) {
-      this.#listener.refused(error as Error);
+      this.#place.listener.refused(error as Error);
       return false;
     }
   }
 
-  #read(descriptor: number, offset: number, target: Uint8Array): void {
+  /** Unwritten pages count towards the memory limit, and the kernel cannot drop them. */
+  seal(): void {
+    this.#later(async () => {
+      await this.#sync();
+      if (!this.#place.isScratch) await this.#close();
+    });
+  }
+
+  sync(done: () => void): void {
+    this.#later(async () => {
+      await this.#sync();
+      setImmediate(done);
+    });
+  }
+
+  read(offset: number, target: Uint8Array): void {
+    const { listener } = this.#place;
     const startMs = performance.now();
     let bytes: number;
     try {
+      const descriptor = this.#descriptor ?? fs.openSync(this.#path, 'r');
       bytes = fs.readSync(descriptor, target, 0, target.length, offset);
+      if (descriptor !== this.#descriptor) fs.closeSync(descriptor);
     } catch (error) {
-      this.damaged((error as Error).message);
+      if (isMissing(error as Error)) this.damaged('it is missing');
+      return listener.failed(this.serial, error as Error);
     }
-    if (bytes < target.length) this.damaged(`the file ends within the block at byte ${offset}`);
-    this.#listener.read?.(performance.now() - startMs);
+    if (bytes < target.length) this.damaged(`it ends within the block at byte ${offset}`);
+    listener.read?.(performance.now() - startMs);
+  }
+
+  /** It drops any error, because the synchronous read that follows reports it. A scratch file always fails. */
+  readLater(offset: number, target: Uint8Array, done: (isRead: boolean) => void): void {
+    fs.open(this.#path, 'r', (openError, descriptor) => {
+      if (openError !== null) return done(false);
+      fs.read(descriptor, target, 0, target.length, offset, (error, bytes) => {
+        fs.closeSync(descriptor);
+        done(error === null && bytes === target.length);
+      });
+    });
+  }
+
+  damaged(problem: string): never {
+    return this.#place.listener.damaged(this.serial, problem);
+  }
+
+  remove(): void {
+    this.#isRemoved = true;
+    this.#later(async () => {
+      await this.#close();
+      await fs.promises.rm(this.#path, { force: true });
+    });
+  }
+
+  async #sync(): Promise<void> {
+    if (this.#descriptor !== undefined && !this.#isRemoved) await fdatasync(this.#descriptor);
+  }
+
+  async #close(): Promise<void> {
+    const descriptor = this.#descriptor;
+    this.#descriptor = undefined;
+    if (descriptor !== undefined) await close(descriptor);
   }
 
   /** After a failed sync, the kernel may drop pages that it has not written. */
   #later(operation: () => Promise<void>): void {
-    this.#background = this.#background.then(operation).catch((error: Error) => this.damaged(error.message));
+    const place = this.#place;
+    place.background = place.background
+      .then(operation)
+      .catch((error: Error) => place.listener.failed(this.serial, error));
   }
 }

@@ -4,13 +4,16 @@ import path from 'node:path';
 
 const MIB = 1024 * 1024;
 
-/** The volume holds the cold values with their gaps, two snapshots, and a log as long as a snapshot. */
-const VOLUME_TO_DATA = 6;
+/**
+ * Data in memory needs two snapshots and a log as long as one. Cold data needs its runs with their gaps, a
+ * portable snapshot for a peer, and the log that this peer needs afterwards.
+ */
+const VOLUME_TO_DATA = 3;
 /** The log takes this much more, however small the data is. */
 const LOG_BYTES = 512 * MIB;
 /** Some network file systems report exabytes, which no hello can state. */
 const VOLUME_BYTES_MAX = 2 ** 48;
-/** On a shared disk, three replicas at their quota take up to half of the space that was left. */
+/** On a shared disk, three replicas at their quota take less than a third of the space that was left. */
 const SHARED_SHARE = 1 / 32;
 const SHARED_BYTES_MAX = 2048 * MIB;
 /** Reserved blocks and metadata take less than this share of a volume. */

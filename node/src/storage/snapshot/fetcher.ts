@@ -103,6 +103,11 @@ export class SnapshotFetcher {
     this.#installer = installer;
   }
 
+  /** True while pieces are being requested. */
+  get isTransferring(): boolean {
+    return this.#transfer?.isFinished === false;
+  }
+
   /** Handles a peer's offer of a snapshot in place of entries that it cannot send. */
   receiveOffer(peer: ReplicaId, { slot, bytes }: SnapshotOffer): void {
     const nowMs = this.#parts.clock.nowMs();

@@ -1,9 +1,12 @@
 /**
  * Repairs damaged files from the state in memory. A damaged snapshot is replaced by a new one. A damaged
  * segment is removed, with all before it, once a snapshot covers its entries. Its other records are repeated
- * at the beginning of the next segment.
+ * at the beginning of the next segment. The values in a damaged run are not in memory, so that ends the process.
  */
+import type { Run } from '../../kv/heap/cold/run.ts';
 import type { Slot } from '../../paxos/ballot.ts';
+import { runName } from '../cold/run-name.ts';
+import { RunVerifier } from '../cold/run-verifier.ts';
 import type { NamedSegment, WriteAheadLog } from '../write-ahead-log.ts';
 import { snapshotName } from './file-name.ts';
 import { SnapshotVerifier } from './format/snapshot.ts';
@@ -44,10 +47,11 @@ export class FileRepair {
       files.push({
         name: snapshotName(newest.slot),
         bytesMin: newest.bytes,
-        verifier: new SnapshotVerifier(),
+        verifier: new SnapshotVerifier(true),
         isObsolete: () => snapshots.newest !== newest,
         damaged: (finding) => this.noteSnapshot(newest, finding),
       });
+      for (const run of newest.runs ?? []) files.push(this.#checkOf(run, newest));
     }
     for (const segment of log.segmentChecks()) {
       if (this.#segments.has(segment.number)) continue;
@@ -58,6 +62,23 @@ export class FileRepair {
       });
     }
     return files;
+  }
+
+  #checkOf(run: Run, snapshot: SnapshotFile): ScrubbedFile {
+    const { snapshots } = this.#options;
+    const name = runName(run.file.serial);
+    const verifier = new RunVerifier(run);
+    return {
+      name,
+      bytesMin: verifier.bytes,
+      checkedBytes: verifier.bytes,
+      verifier,
+      isObsolete: () => run.isObsolete && snapshots.newest !== snapshot,
+      damaged: (finding) => {
+        if (!run.isObsolete) run.file.damaged(finding);
+        if (snapshots.newest === snapshot) this.noteSnapshot(snapshot, `${name}: ${finding}`);
+      },
+    };
   }
 
   /** Records damage, unless the snapshot has been removed or replaced. */

@@ -18,6 +18,8 @@ import type { Done, Files } from '../files/files.ts';
 import { Scrubber, type ScrubberOptions } from './scrubber.ts';
 import type { WriteAheadLog } from '../write-ahead-log.ts';
 import {
+  CATCH_UP_LOG_SHARE,
+  CATCH_UP_PAUSE_MS_MAX,
   LOG_RETAINED_BYTES,
   SCRUB_IDLE_REST_MS,
   SNAPSHOT_EVERY_BYTES_MIN,
@@ -29,7 +31,11 @@ import type { SnapshotParts } from './parts.ts';
 import { SnapshotFetcher, type SnapshotInstaller } from './fetcher.ts';
 import { FileRepair } from './file-repair.ts';
 import { SnapshotServer } from './server.ts';
+import { nextSnapshotBytes, referredBytes } from './space.ts';
 import { type LogGrowth, type SnapshotHistory, SnapshotTaker } from './taker.ts';
+
+/** How often files that are kept for peers are reviewed between two snapshots. */
+const REVIEW_MS = 1_000;
 
 /** The simulator uses tiny sizes, so that snapshots are taken and needed constantly. */
 export interface SnapshotSizes {
@@ -90,6 +96,12 @@ export class SnapshotKeeper {
   #retentionLimits: RetentionLimits = { bytesMax: 0, spareBytes: 0 };
   /** The slot up to which the log is obsolete, while some of it has not been removed yet. */
   #postponedThrough: Slot | undefined;
+  /** The peers that wait for a portable snapshot. */
+  readonly #waiting = new Set<ReplicaId>();
+  /** When a peer last needed old entries, or was away and will need them. */
+  #peerBehindAtMs = -Infinity;
+  /** When to see again whether peers still need what has been kept for them. */
+  #reviewAtMs = Infinity;
 
   constructor(options: SnapshotKeeperOptions) {
     this.#options = options;
@@ -98,7 +110,7 @@ export class SnapshotKeeper {
     this.retention = new LogRetention(clock, (text) =>
       observe({ kind: 'notice', name: 'retention-ended', text }),
     );
-    this.#taker = new SnapshotTaker(parts, sizes, options.replayed, () => this.#compact());
+    this.#taker = new SnapshotTaker(parts, sizes, options.replayed, (slot) => this.#taken(slot));
     const repair = new FileRepair({ ...options, requireSnapshot: (through) => this.#taker.require(through) });
     this.#repair = repair;
     this.#scrubber = new Scrubber({
@@ -170,26 +182,57 @@ export class SnapshotKeeper {
   /** Starts a snapshot if one is due, and retries stalled fetches. Called at the end of every turn. */
   endTurn(nowMs: number): void {
     this.#repair.proceed();
-    this.#taker.takeIfDue(nowMs);
+    this.#taker.takeIfDue(nowMs, this.#server.isNewestRead);
+    if (nowMs >= this.#reviewAtMs) this.#compact();
     this.#fetcher.retryStalled();
   }
 
   receive(peer: ReplicaId, message: SnapshotMessage): void {
+    if (message.kind === 'snapshotFetch') this.noteFetch();
     if (message.kind === 'snapshotFetch') this.#server.serve(peer, message);
     else if (message.kind === 'snapshotOffer') this.#fetcher.receiveOffer(peer, message);
     else this.#fetcher.receivePiece(peer, message);
   }
 
-  /** See `SnapshotServer.offer`. */
+  /** True while this replica is receiving a snapshot. Asking for entries would make peers take another. */
+  get isFetching(): boolean {
+    return this.#fetcher.isTransferring;
+  }
+
+  /** Records that a peer has asked for old entries or for a piece of a snapshot. */
+  noteFetch(): void {
+    this.#peerBehindAtMs = this.#options.clock.nowMs();
+  }
+
+  /**
+   * Offers the peer a snapshot that covers the slot `from`, or sees to it that it gets a portable one later.
+   * Returns false if none covers that slot.
+   */
   offer(peer: ReplicaId, from: Slot): boolean {
-    return this.#server.offer(peer, from);
+    if (this.#server.offer(peer, from)) return true;
+    const { core, snapshots, self } = this.#options;
+    if ((snapshots.newest?.slot ?? 0) < from) return false;
+    // A new replica asks all members, and only one of them should copy all of its data.
+    if ((core.leader ?? self) !== self) return true;
+    this.#waiting.add(peer);
+    this.#taker.requirePortable(from);
+    return true;
+  }
+
+  #taken(slot: Slot): void {
+    if (this.#options.snapshots.at(slot) !== undefined) {
+      for (const peer of this.#waiting) this.#server.hold(peer, slot);
+      this.#waiting.clear();
+    }
+    this.#compact();
   }
 
   /** Removes the log that standbys no longer need, or that no longer fits. Called about once per second. */
   reviewRetention(bytesMax: number, freeBytes: number): void {
-    // The log grows by the size of the data before a snapshot is due, and the snapshot needs as much again.
-    const neededBytes = 2 * this.#options.applier.store.quota.usedBytes + this.#options.sizes.everyBytes;
-    const { ownership = null, handover = null } = this.#options.applier.replication ?? {};
+    // The log grows by the size of a snapshot before the next is due, and a portable one needs room too.
+    const { applier, sizes } = this.#options;
+    const neededBytes = nextSnapshotBytes(this.#options) + applier.store.quota.usedBytes + sizes.everyBytes;
+    const { ownership = null, handover = null } = applier.replication ?? {};
     // A shard has no standby. For the target of a split, it keeps as much as the disk allows.
     if (ownership !== null && !isInProgress(handover)) this.retention.release();
     this.#retentionLimits = {
@@ -201,6 +244,7 @@ export class SnapshotKeeper {
 
   close(): void {
     this.#postponedThrough = undefined;
+    this.#reviewAtMs = Infinity;
     this.#taker.close();
     this.#fetcher.close();
     this.#scrubber.close();
@@ -208,7 +252,7 @@ export class SnapshotKeeper {
 
   /** Removes the log segments and the older snapshots that the newest durable snapshot has made obsolete. */
   #compact(): void {
-    const { snapshots } = this.#options;
+    const { snapshots, clock } = this.#options;
     const newest = snapshots.newest?.slot ?? 0;
     const held = this.#server.heldSlot();
     // A peer that is fetching an older snapshot also needs the log after that snapshot.
@@ -216,13 +260,27 @@ export class SnapshotKeeper {
     snapshots.removeOlder(held, (error) => {
       if (error !== undefined) this.#failed('removing a snapshot', error);
     });
+    const isKeeping = referredBytes(this.#options) > 0 && (snapshots.hasOlder || this.#catchUpBytes() > 0);
+    this.#reviewAtMs = isKeeping ? clock.nowMs() + REVIEW_MS : Infinity;
+  }
+
+  /**
+   * Local snapshots are small and frequent, but a peer needs long to fetch and load all data. While a member is
+   * away or behind, the log is therefore retained in proportion to the cold data, as far as the disk allows.
+   */
+  #catchUpBytes(): number {
+    const { log, core, connected, clock, self } = this.#options;
+    const members = core.configurations.latest?.members ?? [];
+    if (members.some(({ id }) => id !== self && !connected.has(id))) this.noteFetch();
+    if (clock.nowMs() - this.#peerBehindAtMs > CATCH_UP_PAUSE_MS_MAX) return 0;
+    return CATCH_UP_LOG_SHARE * Math.min(referredBytes(this.#options), log.bytes + log.spareBytes);
   }
 
   #trimLog(through: Slot): void {
     const { log, sizes } = this.#options;
     // A full disk retains nothing: a lagging peer can use the snapshot, but this replica needs space to
     // continue.
-    const retainedBytes = log.full ? 0 : sizes.logRetainedBytes;
+    const retainedBytes = log.full ? 0 : Math.max(sizes.logRetainedBytes, this.#catchUpBytes());
     const limits = log.full ? { ...this.#retentionLimits, spareBytes: 0 } : this.#retentionLimits;
     const removable = log.removable(through, retainedBytes);
     const keptFrom = this.retention.review({ firstSlot: log.firstSlot, removable }, limits);

@@ -5,6 +5,7 @@
 import { SnapshotReader, type SnapshotVerifier } from './format/snapshot.ts';
 import type { SnapshotHeader } from './format/header.ts';
 import { Corruption, NewerData } from '../../../lib/errors.ts';
+import type { RunSource } from '../../kv/database/local-restorer.ts';
 import type { Store } from '../../kv/store.ts';
 import type { Done } from '../files/files.ts';
 import { RESTORE_BYTES } from './limits.ts';
@@ -21,10 +22,10 @@ export class SnapshotRestore {
   /** The number of bytes consumed so far. */
   bytes = 0;
 
-  /** `store` must be empty. */
-  constructor(store: Store) {
+  /** `store` must be empty. See `SnapshotReader` for `runs`. */
+  constructor(store: Store, runs?: RunSource) {
     this.#store = store;
-    this.#reader = new SnapshotReader(store);
+    this.#reader = new SnapshotReader(store, runs);
   }
 
   /** Undefined after `dropStore`. */
@@ -80,8 +81,9 @@ export function restoreSnapshot(
   store: Store,
   readInto: (offset: number, target: Uint8Array, done: Done<number>) => void,
   done: Done<RestoredSnapshot>,
+  runs?: RunSource,
 ): void {
-  const restore = new SnapshotRestore(store);
+  const restore = new SnapshotRestore(store, runs);
   const end = (error: Error | undefined): void => {
     if (error !== undefined) return done(error, undefined as never);
     done(undefined, { header: restore.header as SnapshotHeader, store });

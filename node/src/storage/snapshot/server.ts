@@ -58,20 +58,34 @@ export class SnapshotServer {
     this.#pieceBytes = pieceBytes;
   }
 
-  /** Offers the peer a snapshot that covers the slot `from`. Returns false if there is none. */
+  /** Offers the peer the newest snapshot, if that is portable and covers the slot `from`. Returns whether it is. */
   offer(peer: ReplicaId, from: Slot): boolean {
     const { newest } = this.#parts.snapshots;
-    if (newest === undefined || newest.slot < from) return false;
+    if (newest === undefined || newest.slot < from || newest.runs !== undefined) return false;
     const { slot, bytes } = newest;
     this.#parts.outbox.send(peer, { kind: 'snapshotOffer', slot, bytes });
     return true;
   }
 
+  /** Keeps a snapshot for a while, because the peer has begun to read it or is about to. */
+  hold(peer: ReplicaId, slot: Slot): Reader {
+    const reader = this.#readerOf(peer, slot);
+    reader.slot = slot;
+    reader.requestedAtMs = this.#parts.core.pausableMs;
+    return reader;
+  }
+
+  /** Whether a peer is reading the newest snapshot. */
+  get isNewestRead(): boolean {
+    const { core, snapshots } = this.#parts;
+    for (const { slot, requestedAtMs } of this.#readers.values())
+      if (slot === snapshots.newest?.slot && core.pausableMs - requestedAtMs <= SNAPSHOT_HOLD_MS) return true;
+    return false;
+  }
+
   serve(peer: ReplicaId, fetch: SnapshotFetch): void {
     if (this.#parts.snapshots.at(fetch.slot) === undefined) return this.#deny(peer, fetch);
-    const reader = this.#readerOf(peer, fetch.slot);
-    reader.slot = fetch.slot;
-    reader.requestedAtMs = this.#parts.core.pausableMs;
+    const reader = this.hold(peer, fetch.slot);
     // The peer retries a request that is dropped here.
     if (reader.requests.length >= SNAPSHOT_PIECES_IN_FLIGHT_MAX) return;
     reader.requests.push(fetch);

@@ -2,9 +2,15 @@
  * The snapshot files in a directory. An incomplete snapshot has a temporary name. It gets its final name only
  * when it is durable (sync, rename, sync of the directory), so every file with a final name is complete. At
  * most two of these are kept: the newest, and an older one while a peer reads it.
+ *
+ * The runs of a local snapshot are durable before it gets its name, and stay until a newer snapshot has one.
  */
 import assert from 'node:assert/strict';
+import { Corruption } from '../../../lib/errors.ts';
+import type { HeldRuns } from '../../kv/heap/cold/held-runs.ts';
+import type { Run } from '../../kv/heap/cold/run.ts';
 import type { Slot } from '../../paxos/ballot.ts';
+import { runName, runSerial } from '../cold/run-name.ts';
 import { isMissing } from '../failures.ts';
 import type { Done, File, Files } from '../files/files.ts';
 import {
@@ -15,6 +21,7 @@ import {
   snapshotSlot,
   writtenName,
 } from './file-name.ts';
+import { FORM_BYTES, isPortable } from './format/header.ts';
 import { RECEIVED_SYNC_BYTES, SnapshotPart, WRITTEN_SYNC_BYTES } from './snapshot-part.ts';
 
 export interface SnapshotFile {
@@ -23,10 +30,15 @@ export interface SnapshotFile {
   readonly bytes: number;
   /** True once the file has been found to differ from what was written. */
   readonly isDamaged: boolean;
+  /** The runs that a local snapshot refers to, while it is the newest. Undefined for a portable snapshot. */
+  readonly runs: Iterable<Run> | undefined;
 }
 
 interface CompleteSnapshot extends SnapshotFile {
   isDamaged: boolean;
+  /** Whether another snapshot of the same slot may replace it. */
+  isOutdated: boolean;
+  runs: HeldRuns | undefined;
   readonly file: File;
 }
 
@@ -38,6 +50,8 @@ export class Snapshots {
   readonly #publications: (() => void)[] = [];
   /** The slot of the partly received snapshot, which may be left from an earlier process or transfer. */
   #received: Slot | undefined;
+  /** The names of the runs that earlier processes have left, until it is known which of them are needed. */
+  #foundRuns: readonly string[] = [];
 
   private constructor(files: Files) {
     this.#files = files;
@@ -67,15 +81,66 @@ export class Snapshots {
     return newest === undefined || newest.isDamaged ? 0 : newest.slot;
   }
 
-  /** Returns the complete snapshot at exactly `slot`, unless there is none or it is damaged. */
-  at(slot: Slot): SnapshotFile | undefined {
-    const complete = this.#at(slot);
-    return complete?.isDamaged === true ? undefined : complete;
+  /** The size of the portable snapshots. */
+  get portableBytes(): number {
+    return this.#complete.reduce((sum, { runs, bytes }) => sum + (runs === undefined ? bytes : 0), 0);
   }
 
-  /** Whether a snapshot at `slot` would go further than the newest one, or would replace a damaged one. */
+  /** Whether a snapshot other than the newest is still there. */
+  get hasOlder(): boolean {
+    return this.#complete.length > 1;
+  }
+
+  /** Returns the portable snapshot at exactly `slot`, unless there is none or it is damaged. */
+  at(slot: Slot): SnapshotFile | undefined {
+    const complete = this.#at(slot);
+    return complete?.isDamaged === true || complete?.runs !== undefined ? undefined : complete;
+  }
+
+  /** Whether a snapshot at `slot` would go further than the newest one, or may replace it. */
   isImprovedBy(slot: Slot): boolean {
-    return slot > this.intactThrough && slot >= (this.newest?.slot ?? 0);
+    const newest = this.#complete.at(-1);
+    return slot === newest?.slot ? newest.isDamaged || newest.isOutdated : slot > (newest?.slot ?? 0);
+  }
+
+  /** Lets another snapshot of the same slot replace the newest one. */
+  markOutdated(): void {
+    const newest = this.#complete.at(-1);
+    if (newest !== undefined) newest.isOutdated = true;
+  }
+
+  /**
+   * Takes the runs of the local snapshot that has been loaded at startup, and removes all others. Fails with
+   * `Corruption` if one is missing or too short.
+   */
+  adopt(runs: HeldRuns, done: Done): void {
+    (this.#complete.at(-1) as CompleteSnapshot).runs = runs;
+    const needed = new Set(Array.from(runs, ({ file }) => runName(file.serial)));
+    const obsolete = this.#foundRuns.filter((name) => !needed.has(name));
+    this.#foundRuns = [];
+    this.#checkSizes(Iterator.from(runs), (error) => {
+      if (error === undefined) this.#unlinkAll(obsolete, done);
+      else done(error);
+    });
+  }
+
+  #checkSizes(runs: Iterator<Run, undefined>, done: Done): void {
+    const { value: run } = runs.next();
+    if (run === undefined) return done(undefined);
+    const name = runName(run.file.serial);
+    this.#files.open(name, (openError, file) => {
+      if (openError !== undefined)
+        return done(
+          isMissing(openError) ? new Corruption(`its file ${name} is missing or damaged`) : openError,
+        );
+      file.size((sizeError, bytes) =>
+        file.close((closeError) => {
+          if ((sizeError ?? closeError) !== undefined) return done(sizeError ?? closeError);
+          if (bytes >= run.bytes) return this.#checkSizes(runs, done);
+          done(new Corruption(`its file ${name} has ${bytes} bytes instead of ${run.bytes}`));
+        }),
+      );
+    });
   }
 
   /** Returns false if the damage is already known, or the snapshot has been removed or replaced. */
@@ -86,7 +151,7 @@ export class Snapshots {
     return true;
   }
 
-  /** Creates the file for a local snapshot. */
+  /** Creates the file for a snapshot of this replica's own data. */
   create(slot: Slot, done: Done<SnapshotPart>): void {
     this.#files.create(writtenName(slot), (error, file) => {
       if (error !== undefined) return done(error, undefined as never);
@@ -117,37 +182,52 @@ export class Snapshots {
 
   /**
    * Gives a complete part its final name. When `done` is called without an error, this snapshot or one that
-   * covers at least as much is durable. Parts are published one at a time, because a local and a received
-   * snapshot of the same slot may be ready together.
+   * covers at least as much is durable. Parts are published one at a time, because a written and a received
+   * snapshot of the same slot may be ready together. It releases the `runs` of a local snapshot when
+   * no restart can need them any more.
    */
-  publish(part: SnapshotPart, done: Done): void {
+  publish(part: SnapshotPart, done: Done, runs?: HeldRuns): void {
     const published = (error: Error | undefined): void => {
       this.#publications.shift();
       done(error);
       this.#publications[0]?.();
     };
     this.#publications.push(() => {
-      if (this.isImprovedBy(part.slot)) this.#publish(part, published);
-      else this.discard(part, published);
+      if (!this.isImprovedBy(part.slot)) {
+        runs?.release();
+        return this.discard(part, published);
+      }
+      if (runs === undefined) return this.#publish(part, undefined, published);
+      runs.sync(() =>
+        this.#files.syncDirectory((error) => {
+          if (error === undefined) return this.#publish(part, runs, published);
+          runs.release();
+          published(error);
+        }),
+      );
     });
     if (this.#publications.length === 1) this.#publications[0]?.();
   }
 
-  #publish(part: SnapshotPart, done: Done): void {
+  #publish(part: SnapshotPart, runs: HeldRuns | undefined, done: Done): void {
     const { slot, bytes } = part;
     const name = snapshotName(slot);
+    const unnamed = (error: Error): void => {
+      runs?.release();
+      done(error);
+    };
     part.sync((syncError) => {
-      if (syncError !== undefined) return done(syncError);
+      if (syncError !== undefined) return unnamed(syncError);
       part.close((closeError) => {
-        if (closeError !== undefined) return done(closeError);
+        if (closeError !== undefined) return unnamed(closeError);
         this.#files.rename(part.name, name, (renameError) => {
-          if (renameError !== undefined) return done(renameError);
+          if (renameError !== undefined) return unnamed(renameError);
           if (part.name === receivedName(slot)) this.#received = undefined;
           this.#files.syncDirectory((directoryError) => {
             if (directoryError !== undefined) return done(directoryError);
             this.#files.open(name, (openError, file) => {
               if (openError !== undefined) return done(openError);
-              this.#add({ slot, bytes, file, isDamaged: false }, done);
+              this.#add({ slot, bytes, file, runs, isDamaged: false, isOutdated: false }, done);
             });
           });
         });
@@ -155,12 +235,13 @@ export class Snapshots {
     });
   }
 
-  /** The rename has already replaced the file of a damaged snapshot of the same slot. */
+  /** The rename has already replaced the file of a snapshot of the same slot. */
   #add(complete: CompleteSnapshot, done: Done): void {
     assert(
       this.isImprovedBy(complete.slot),
-      'SnapshotsGrow: a snapshot goes further than all before it, or replaces a damaged one',
+      'SnapshotsGrow: a snapshot goes further than all before it, or replaces the newest',
     );
+    this.#complete.at(-1)?.runs?.release();
     const replaced = complete.slot === this.newest?.slot ? this.#complete.pop() : undefined;
     this.#complete.push(complete);
     if (replaced === undefined) done(undefined);
@@ -225,9 +306,17 @@ export class Snapshots {
         (snapshotSlot(name) ?? newest) !== newest ||
         (receivedSlot(name) ?? this.#received) !== this.#received,
     );
+    const runs = names.filter((name) => runSerial(name) !== undefined);
     this.#unlinkAll(obsolete, (error) => {
-      if (error !== undefined || newest === 0) return done(error);
-      this.#openComplete(newest, done);
+      if (error !== undefined) return done(error);
+      if (newest === 0) return this.#unlinkAll(runs, done);
+      this.#openComplete(newest, (openError, mayBeLocal) => {
+        if (openError !== undefined) return done(openError);
+        // Loading a portable snapshot writes new runs, which need the space.
+        if (!mayBeLocal) return this.#unlinkAll(runs, done);
+        this.#foundRuns = runs;
+        done(undefined);
+      });
     });
   }
 
@@ -240,12 +329,15 @@ export class Snapshots {
     });
   }
 
-  #openComplete(slot: Slot, done: Done): void {
+  /** `done` gets false if the snapshot is portable. */
+  #openComplete(slot: Slot, done: Done<boolean>): void {
     this.#files.open(snapshotName(slot), (openError, file) => {
-      if (openError !== undefined) return done(openError);
+      if (openError !== undefined) return done(openError, true);
       file.size((error, bytes) => {
-        if (error === undefined) this.#complete.push({ slot, bytes, file, isDamaged: false });
-        done(error);
+        if (error !== undefined) return done(error, true);
+        this.#complete.push({ slot, bytes, file, runs: undefined, isDamaged: false, isOutdated: false });
+        const first = new Uint8Array(FORM_BYTES);
+        file.readInto(0, first, (readError) => done(readError, !isPortable(first)));
       });
     });
   }

@@ -10,6 +10,9 @@
  * deletion. After such an event, the next interval is shortened according to the replica's rank among the
  * members. Equal intervals then keep the replicas staggered.
  *
+ * While values are cold, a snapshot is local, and holds only what is in memory. It is then also due when it
+ * would free as much space as it takes. A portable one is taken only for a peer that needs it.
+ *
  * A snapshot yields to clients, but not indefinitely, because the log cannot be truncated until it is
  * complete. Once the log has grown by twice the minimum interval since the snapshot began, the snapshot is no
  * longer throttled, and is written twice as fast as the log grows. It is not throttled either when its copies
@@ -17,6 +20,7 @@
  */
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { StoreView } from '../../kv/database/store-view.ts';
+import { HeldRuns } from '../../kv/heap/cold/held-runs.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import type { Done } from '../files/files.ts';
 import { CopyAllowance } from './copy-allowance.ts';
@@ -32,6 +36,7 @@ import {
   SNAPSHOT_WRITE_BYTES,
 } from './limits.ts';
 import type { SnapshotParts } from './parts.ts';
+import { nextSnapshotBytes, obsoleteBytes, referredBytes } from './space.ts';
 
 /** The size of some log entries, and the work of applying them. */
 export interface LogGrowth {
@@ -46,8 +51,10 @@ interface SnapshotInProgress {
   readonly writer: SnapshotWriter;
   readonly startedAtMs: number;
   readonly copies: CopyAllowance;
-  /** The data size when it began, which its file hardly exceeds. */
-  readonly dataBytes: number;
+  /** Undefined if it is portable. */
+  readonly runs: HeldRuns | undefined;
+  /** A size that its file hardly exceeds. */
+  readonly fileBytes: number;
   /** The largest `Quota.neededBytes` since it began. */
   peakDataBytes: number;
   /** The bytes that had been written when memory became tight. */
@@ -130,6 +137,8 @@ export class SnapshotTaker {
   #unwritten: Uint8Array | undefined;
   #notBeforeMs = 0;
   #requiredSlot: Slot = 0;
+  /** Defined while a peer waits for a portable snapshot that covers this slot. */
+  #portableSlot: Slot | undefined;
   #closed = false;
   #taken = 0;
   #lastDurationMs: number | undefined;
@@ -184,7 +193,7 @@ export class SnapshotTaker {
     if (usedShare === 0) return false;
     const { bytes } = current.writer;
     const fromBytes = (current.tightFromBytes ??= bytes);
-    const progress = (bytes - fromBytes) / Math.max(1, current.dataBytes - fromBytes);
+    const progress = (bytes - fromBytes) / Math.max(1, current.fileBytes - fromBytes);
     return usedShare > FREE_COPIES_SHARE + (1 - FREE_COPIES_SHARE) * progress;
   }
 
@@ -231,6 +240,11 @@ export class SnapshotTaker {
     this.#requiredSlot = Math.max(this.#requiredSlot, through);
   }
 
+  /** Makes a portable snapshot due that covers `through`. */
+  requirePortable(through: Slot): void {
+    this.#portableSlot = Math.max(this.#portableSlot ?? 0, through);
+  }
+
   /** True if a snapshot is needed to replace a damaged file, which may be the newest snapshot. */
   #isRequired(): boolean {
     const { applier, core, snapshots } = this.#parts;
@@ -238,46 +252,59 @@ export class SnapshotTaker {
     return snapshots.intactThrough < slot && applier.applied >= slot;
   }
 
-  /** Called at the end of every turn. */
-  takeIfDue(nowMs: number): void {
+  /** Called at the end of every turn. While a peer reads the newest snapshot, its space is not obsolete. */
+  takeIfDue(nowMs: number, isNewestRead = false): void {
     if (this.#requests.length > 0) this.#answerRequests();
-    const progress = this.#progress(nowMs);
+    const freedBytes = isNewestRead ? 0 : obsoleteBytes(this.#parts);
+    const progress = this.#progress(nowMs, freedBytes);
     const isDue = progress > 1;
     this.#reserveSpace();
-    const needsSpace = this.#parts.log.full && this.#grownBytes > 0;
-    const isRequired = this.#isRequired();
+    const needsSpace = this.#parts.log.full && this.#grownBytes + freedBytes > 0;
+    const isForPeer = this.#parts.applier.applied >= (this.#portableSlot ?? Infinity);
+    const isRequired = isForPeer || this.#isRequired();
     if (!isDue && !needsSpace && !isRequired && this.#requests.length === 0) return;
     if (this.#current !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
     if (needsSpace) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;
-    this.#take(nowMs, isDue && progress < 1 + LATE_SHARE);
+    if (isForPeer || freedBytes > 0) this.#parts.snapshots.markOutdated();
+    // A portable snapshot may not fit on the disk, and must not hold up the local ones that free space.
+    const isPortable = referredBytes(this.#parts) === 0 || (isForPeer && this.#failuresInRow % 2 === 0);
+    this.#take(nowMs, isDue && progress < 1 + LATE_SHARE, isPortable);
   }
 
   /**
    * Makes the log reserve disk space for the next snapshot. While one is being written, the reservation also
-   * covers its unwritten remainder, less the size of its predecessor, which is then deleted.
+   * covers its unwritten remainder, less the size of its predecessor, which is then deleted. With cold
+   * values, the disk must also have room for one portable snapshot, unless it holds one.
    */
   #reserveSpace(): void {
     const { applier, log, snapshots } = this.#parts;
-    const nextBytes = applier.store.quota.usedBytes + SNAPSHOT_MARGIN_BYTES;
-    const missingBytes = this.#current === undefined ? 0 : nextBytes - this.#current.writer.bytes;
-    const freedBytes = this.#current === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
+    const current = this.#current;
+    const wholeBytes = applier.store.quota.usedBytes + SNAPSHOT_MARGIN_BYTES;
+    const nextBytes = nextSnapshotBytes(this.#parts) + SNAPSHOT_MARGIN_BYTES;
+    const missingBytes = current === undefined ? 0 : nextBytes - current.writer.bytes;
+    const freedBytes = current === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
+    const portableBytes = snapshots.portableBytes + (current?.runs === undefined ? this.writtenBytes : 0);
     if (!log.full) this.#triedDataBytes = Infinity;
-    const wasTried = nextBytes >= this.#triedDataBytes;
-    const isIdle = this.#current === undefined && (wasTried || this.#grownBytes === 0);
-    log.holdBack(nextBytes + Math.max(0, missingBytes - freedBytes), isIdle);
+    const wasTried = wholeBytes >= this.#triedDataBytes;
+    const isIdle = current === undefined && (wasTried || this.#grownBytes === 0);
+    log.holdBack(
+      Math.max(nextBytes + Math.max(0, missingBytes - freedBytes), wholeBytes - portableBytes),
+      isIdle,
+    );
   }
 
   /** Returns how much of the interval has passed, in bytes or in work. A snapshot is due above 1. */
-  #progress(nowMs: number): number {
+  #progress(nowMs: number, freedBytes: number): number {
     const { applier, snapshots } = this.#parts;
     // Cap the interval at the newest snapshot's size. Otherwise, if every write added data, the log would
     // never outgrow the data and no snapshot would become due.
-    const snapshotBytes = Math.min(applier.store.quota.usedBytes, snapshots.newest?.bytes ?? 0);
+    const snapshotBytes = Math.min(nextSnapshotBytes(this.#parts), snapshots.newest?.bytes ?? 0);
     const dueBytes = Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs));
     const dueWork = Math.max(SNAPSHOT_EVERY_WORK_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_WORK);
     // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
     const bytes = this.#grownBytes - applier.store.state.uploads.receivedBytes();
-    return Math.max(bytes / dueBytes, this.#grownWork / dueWork) / this.#intervalShare();
+    const freedShare = freedBytes / Math.max(this.#everyBytes, snapshotBytes);
+    return Math.max(bytes / dueBytes, this.#grownWork / dueWork, freedShare) / this.#intervalShare();
   }
 
   /** Returns the share of a whole interval after which this replica takes its next snapshot. */
@@ -320,7 +347,7 @@ export class SnapshotTaker {
     for (const { done } of answered) done(undefined, slot);
   }
 
-  #take(nowMs: number, isOnTime: boolean): void {
+  #take(nowMs: number, isOnTime: boolean, isPortable: boolean): void {
     const { applier, core, snapshots } = this.#parts;
     const cluster = this.#parts.cluster();
     const slot = applier.applied;
@@ -328,7 +355,9 @@ export class SnapshotTaker {
     const view = applier.store.openView();
     const configurations = core.configurations.through(slot);
     const header = { cluster, applier: applier.state, configurations, store: view.header };
-    const writer = new SnapshotWriter(header, view);
+    const runs = isPortable ? undefined : new HeldRuns();
+    const writer = runs ? SnapshotWriter.local(header, view, runs) : new SnapshotWriter(header, view);
+    const { usedBytes } = applier.store.quota;
     const piece = Buffer.allocUnsafeSlow(SNAPSHOT_WRITE_BYTES);
     const current: SnapshotInProgress = {
       slot,
@@ -336,7 +365,8 @@ export class SnapshotTaker {
       writer,
       startedAtMs: nowMs,
       copies: new CopyAllowance(applier.store, this.#parts),
-      dataBytes: applier.store.quota.usedBytes,
+      runs,
+      fileBytes: isPortable ? usedBytes : nextSnapshotBytes(this.#parts),
       peakDataBytes: applier.store.quota.neededBytes,
       tightFromBytes: undefined,
       grownBytes: this.#grownBytes,
@@ -345,8 +375,8 @@ export class SnapshotTaker {
       piece,
     };
     this.#current = current;
-    this.#newest = { startedAtMs: nowMs, dataBytes: current.dataBytes };
-    this.#triedDataBytes = current.dataBytes;
+    this.#newest = { startedAtMs: nowMs, dataBytes: usedBytes };
+    this.#triedDataBytes = usedBytes;
     this.#unwritten = undefined;
     snapshots.create(slot, (error, part) => {
       if (error !== undefined) this.#failed(current, undefined, error);
@@ -404,9 +434,10 @@ export class SnapshotTaker {
 
   #publish(current: SnapshotInProgress, part: SnapshotPart): void {
     const { clock, observe, snapshots } = this.#parts;
-    snapshots.publish(part, (error) => {
-      if (error !== undefined) return this.#failed(current, part, error);
+    const published: Done = (error) => {
+      if (error !== undefined) return this.#failed({ ...current, runs: undefined }, part, error);
       this.#current = undefined;
+      if (current.runs === undefined) this.#portableSlot = undefined;
       this.#grownBytes = Math.max(0, this.#grownBytes - current.grownBytes);
       this.#grownWork = Math.max(0, this.#grownWork - current.grownWork);
       this.#peakDataBytes = current.peakDataBytes;
@@ -418,11 +449,13 @@ export class SnapshotTaker {
       this.#failuresInRow = 0;
       observe({ kind: 'snapshotTaken', slot: current.slot, bytes: part.bytes, durationMs });
       this.#onTaken(current.slot);
-    });
+    };
+    snapshots.publish(part, published, current.runs);
   }
 
   #failed(current: SnapshotInProgress, part: SnapshotPart | undefined, error: Error): void {
     this.#failuresInRow += 1;
+    this.#portableSlot = undefined;
     this.#parts.failed('writing a snapshot', error);
     for (const { done } of this.#requests.splice(0)) done(error, 0);
     this.#notBeforeMs = this.#parts.clock.nowMs() + SNAPSHOT_SPACE_RETRY_MS;
@@ -431,6 +464,7 @@ export class SnapshotTaker {
 
   #discard(current: SnapshotInProgress, part: SnapshotPart | undefined): void {
     current.view.close();
+    current.runs?.release();
     this.#newest = undefined;
     const discarded = (error: Error | undefined): void => {
       if (error !== undefined) this.#parts.failed('writing a snapshot', error);

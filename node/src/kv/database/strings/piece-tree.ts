@@ -45,5 +45,5 @@ function createNode(pages: Pages, children: readonly Child[]): Child {
     text += wordText(page) + wordText(firstLeaf) + wordText(count) + wordText(prefix);
     entries += count;
   }
-  return { page: pages.create(text), firstLeaf: (children[0] as Child).firstLeaf, count: entries };
+  return { page: pages.createNode(text), firstLeaf: (children[0] as Child).firstLeaf, count: entries };
 }

@@ -3,11 +3,11 @@ import { crc32 } from 'node:zlib';
 import type { BlockCache } from './block-cache.ts';
 import { Arrival, FetchQueue, type Span } from './fetch-queue.ts';
 import { ReadPatterns } from './read-patterns.ts';
-import type { Run, RunFiles } from './run.ts';
+import type { Run } from './run.ts';
 
 /** One read takes up to this many blocks. A cloud volume counts up to 256 KiB as one operation. */
 const SPAN_BLOCKS = 8;
-/** A page stays valid during the next seven reads, as `SequenceCursor` requires. */
+/** A page stays valid during the next seven reads, as a search in a tree requires. */
 export const CACHED_SPANS_MIN = 32;
 /** The most that is read ahead of one reader. It lasts for several reads, even at the speed of a backup. */
 const WINDOW_BLOCKS = 4 * SPAN_BLOCKS;
@@ -24,7 +24,6 @@ const READERS_SHARE = 3 / 8;
 export const BLOCK_IS_MISSING = new Error('a read must wait for the disk');
 
 export interface ReaderOwner {
-  readonly files: RunFiles;
   readonly figures: { reads: number };
   readonly blockBytes: number;
   readonly longBlockBytes: number;
@@ -111,7 +110,7 @@ export class BlockReader {
   /** Returns how many blocks to read ahead. See `ReadPatterns.noteUse`. */
   #noteUse(run: Run, block: number, isCached: boolean): number {
     this.isFirstUse = !isCached;
-    if (!run.isSealed || run.isTorn) return 0;
+    if (!run.isSealed) return 0;
     if (!isCached) this.#patterns.noteRead(run, block);
     const gapMax = (READERS_SHARE * this.#cache.bytes) / this.#owner.blockBytes;
     const ahead = this.#patterns.noteUse(run, block, WINDOW_BLOCKS, gapMax);
@@ -142,7 +141,7 @@ export class BlockReader {
   }
 
   #readWhole(run: Run): void {
-    if (run.isSealed && !run.isTorn && run.bytes <= WHOLE_RUN_SHARE * this.#cache.bytes)
+    if (run.isSealed && run.bytes <= WHOLE_RUN_SHARE * this.#cache.bytes)
       this.#fetchMissing(run, 0, run.ends.length - 1, 'ahead');
   }
 
@@ -205,7 +204,7 @@ export class BlockReader {
 
   #verify(run: Run, block: number, bytes: Uint8Array): void {
     if (crc32(bytes) !== run.checksums[block])
-      this.#owner.files.damaged(`the block at byte ${run.startOf(block)} does not match its checksum`);
+      run.file.damaged(`the block at byte ${run.startOf(block)} does not match its checksum`);
   }
 }
 

@@ -25,6 +25,8 @@ export interface ColdFigures {
   /** The size of the runs, and of the values in them that are still needed. */
   fileBytes: number;
   liveBytes: number;
+  /** The part of `fileBytes` that only snapshots still need. */
+  obsoleteBytes: number;
   reads: number;
   /** The time for which reads have blocked the process. Whoever has a clock adds to it. */
   waitedMs: number;
@@ -34,6 +36,7 @@ export const NOTHING_COLD: Readonly<ColdFigures> = {
   runs: 0,
   fileBytes: 0,
   liveBytes: 0,
+  obsoleteBytes: 0,
   reads: 0,
   waitedMs: 0,
 };

@@ -12,6 +12,7 @@ export class RunWriter {
   /** The end of the staged bytes, and the start of their last block, which is still open. */
   #end = 0;
   #blockStart = 0;
+  #committedBlocks = 0;
   #hasFailed = false;
 
   constructor(tier: ColdTier, run: Run) {
@@ -28,8 +29,8 @@ export class RunWriter {
     const { stage, blockBytes, longBlockBytes } = this.#tier;
     const run = this.#run;
     if (value.length >= blockBytes) this.#endBlock();
-    this.place = run.nextPlace;
-    this.position = run.nextPosition(this.#end - this.#blockStart, value.length);
+    this.place = run.placeOf(run.ends.length);
+    this.position = run.addValue(run.ends.length, this.#end - this.#blockStart, value.length);
     run.newestRevision = Math.max(run.newestRevision, revision);
     stage.view.setFloat64(this.#end, revision);
     this.#end += REVISION_BYTES;
@@ -47,6 +48,8 @@ export class RunWriter {
   commit(): boolean {
     this.#endBlock();
     this.#write();
+    if (this.#hasFailed) this.#run.keepBlocks(this.#committedBlocks);
+    this.#committedBlocks = this.#run.ends.length;
     return !this.#hasFailed;
   }
 
@@ -56,11 +59,10 @@ export class RunWriter {
   }
 
   #endBlock(): void {
-    const { stage, stepBytes, figures } = this.#tier;
+    const { stage, stepBytes } = this.#tier;
     const bytes = this.#end - this.#blockStart;
     if (bytes === 0) return;
     this.#run.addBlock(bytes, crc32(stage.range(this.#blockStart, bytes)));
-    figures.fileBytes += bytes;
     this.#blockStart = this.#end;
     if (this.#end >= stepBytes) this.#write();
   }
@@ -69,7 +71,6 @@ export class RunWriter {
     const { stage } = this.#tier;
     if (this.#end > 0 && !this.#hasFailed) {
       this.#hasFailed = !this.#run.file.append(stage.range(0, this.#end));
-      this.#run.isTorn = this.#hasFailed;
     }
     this.#end = this.#blockStart = 0;
   }

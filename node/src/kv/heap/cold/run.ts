@@ -1,5 +1,5 @@
 /**
- * A *run* is a scratch file with cold values, which is written once. It consists of *blocks*, each of which
+ * A *run* is a file with cold values, which is written once. It consists of *blocks*, each of which
  * is read as a whole. The ends and the checksums of the blocks stay in memory.
  *
  *     value    revision 8 · bytes
@@ -12,21 +12,47 @@
 
 /** The only access to the disk. Most of it is synchronous, because a script cannot pause. */
 export interface RunFile {
+  /** Identifies the file in its directory. */
+  readonly serial: number;
   /** Returns false if the disk has refused the bytes. The file then takes no more. */
   append(bytes: Uint8Array): boolean;
   /** Called after the last append. */
   seal(): void;
-  /** Fills the target, or calls `RunFiles.damaged`. */
+  /** Calls `done` once the appended bytes are durable. If that fails, the process ends. */
+  sync(done: () => void): void;
+  /** Fills the target, or ends the process. */
   read(offset: number, target: Uint8Array): void;
   /** Calls back after it has returned, with false if it could not fill the target, as after `remove`. */
   readLater(offset: number, target: Uint8Array, done: (isRead: boolean) => void): void;
+  /** A value is lost, so the process must end, and no later one may use the file. */
+  damaged(problem: string): never;
   remove(): void;
 }
 
 export interface RunFiles {
   create(): RunFile;
-  /** A value is lost, so the process must end. The snapshot and the log still have all data. */
-  damaged(problem: string): never;
+  /** Returns a sealed file that an earlier process has written. It does not access the disk. */
+  open(serial: number): RunFile;
+}
+
+/** The blocks of a run: where each ends, and its CRC-32. */
+export interface RunBlocks {
+  readonly ends: readonly number[];
+  readonly checksums: readonly number[];
+}
+
+/** Where a value lies, in a form that outlasts the process. */
+export interface ColdValue {
+  readonly serial: number;
+  readonly block: number;
+  readonly offset: number;
+  readonly length: number;
+}
+
+/** The size of all files, and of those that only snapshots still need. */
+interface FileFigures {
+  fileBytes: number;
+  obsoleteBytes: number;
 }
 
 export const REVISION_BYTES = 8;
@@ -54,7 +80,7 @@ export function offsetOf(position: number): number {
   return position >>> LENGTH_BITS;
 }
 
-export class Run {
+export class Run implements RunBlocks {
   readonly number: number;
   readonly file: RunFile;
   readonly ends: number[] = [];
@@ -65,14 +91,38 @@ export class Run {
   liveBytes = 0;
   newestRevision = 0;
   isSealed = false;
-  /** Set if the disk has refused some of its blocks. No record refers to those. */
-  isTorn = false;
+  /** Whether its heap no longer uses it. */
+  isObsolete = false;
+  readonly #figures: FileFigures;
+  /** The heap, and each snapshot that refers to the run. */
+  #holders = 1;
   /** By block. */
   #longLengths: Map<number, number> | undefined;
 
-  constructor(number: number, file: RunFile) {
+  constructor(number: number, file: RunFile, figures: FileFigures) {
     this.number = number;
     this.file = file;
+    this.#figures = figures;
+  }
+
+  /** Keeps the file until `release`. */
+  hold(): void {
+    this.#holders += 1;
+  }
+
+  release(): void {
+    this.#holders -= 1;
+    if (this.#holders > 0) return;
+    this.#figures.fileBytes -= this.bytes;
+    this.#figures.obsoleteBytes -= this.bytes;
+    this.file.remove();
+  }
+
+  /** Releases the run on behalf of its heap. */
+  abandon(): void {
+    this.isObsolete = true;
+    this.#figures.obsoleteBytes += this.bytes;
+    this.release();
   }
 
   get bytes(): number {
@@ -83,14 +133,14 @@ export class Run {
     return block === 0 ? 0 : (this.ends[block - 1] as number);
   }
 
-  /** The place of the values in the block that comes next. */
-  get nextPlace(): number {
-    return COLD | (this.number << BLOCK_BITS) | this.ends.length;
+  /** The place of the values in a block. */
+  placeOf(block: number): number {
+    return COLD | (this.number << BLOCK_BITS) | block;
   }
 
-  /** Returns the position of a value in the block that comes next. */
-  nextPosition(offset: number, length: number): number {
-    if (length >= LONG) (this.#longLengths ??= new Map()).set(this.ends.length, length);
+  /** Returns the position of a new value in a block. */
+  addValue(block: number, offset: number, length: number): number {
+    if (length >= LONG) (this.#longLengths ??= new Map()).set(block, length);
     return (offset << LENGTH_BITS) | Math.min(length, LONG);
   }
 
@@ -98,6 +148,13 @@ export class Run {
     this.ends.push(this.bytes + bytes);
     this.checksums.push(checksum);
     this.cachedAt.push(Number.NEGATIVE_INFINITY);
+    this.#figures.fileBytes += bytes;
+  }
+
+  /** Forgets the later blocks, which the disk has refused. */
+  keepBlocks(count: number): void {
+    this.#figures.fileBytes -= this.bytes - this.startOf(count);
+    this.ends.length = this.checksums.length = this.cachedAt.length = count;
   }
 
   lengthOf(place: number, position: number): number {

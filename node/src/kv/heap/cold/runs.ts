@@ -1,4 +1,4 @@
-/** The runs of one heap. A run is removed as soon as no record refers to it. */
+/** The runs of one heap. A run is abandoned as soon as no record refers to it. */
 import assert from 'node:assert/strict';
 import type { ColdTier } from './cold-tier.ts';
 import { REVISION_BYTES, Run, runNumberOf, RUNS_MAX } from './run.ts';
@@ -32,10 +32,11 @@ export class Runs {
     return run;
   }
 
-  create(): Run {
+  /** Nothing merges or removes the run until it is sealed. */
+  create(file = this.tier.files.create()): Run {
     const number = this.#freeNumbers.pop() ?? this.#runs.length;
     assert(number < RUNS_MAX, 'runs-are-merged: a heap has far fewer runs than an address can name');
-    const run = new Run(number, this.tier.files.create());
+    const run = new Run(number, file, this.tier.figures);
     this.#runs[number] = run;
     this.tier.figures.runs += 1;
     return run;
@@ -77,11 +78,10 @@ export class Runs {
   #remove(run: Run): void {
     const { figures } = this.tier;
     figures.runs -= 1;
-    figures.fileBytes -= run.bytes;
     figures.liveBytes -= run.liveBytes;
     this.#runs[run.number] = undefined;
     this.#freeNumbers.push(run.number);
-    run.file.remove();
+    run.abandon();
   }
 
   /** Returns the emptiest runs, whose values fill about one new run, or none if little space is unused. */

@@ -8,7 +8,7 @@
  *     configurations, each: from slot 6 · length 4 · configuration, as in an entry ·
  *     the replication state as JSON, if the cluster has one
  *
- * No field is specific to a replica, so replicas that have applied the same slots write the same bytes.
+ * No field but the format version is specific to a replica, so replicas that have applied the same slots write the same bytes.
  */
 import { Corruption, NewerData } from '../../../../lib/errors.ts';
 import type { StoreHeader } from '../../../kv/database/store-view.ts';
@@ -27,6 +27,8 @@ import { CHUNK_HEADER_BYTES, type ChunkBuffer } from './chunk.ts';
 
 /** The version covers both the byte format and how the contents are used when the log is applied. */
 export const SNAPSHOT_VERSION = 1;
+/** The version of a snapshot that refers to the runs in its directory: see `local-section.ts`. */
+export const LOCAL_SNAPSHOT_VERSION = 2;
 export const KIND_HEADER = 1;
 
 const MAGIC = Buffer.from('PaxosKVS', 'latin1');
@@ -48,6 +50,15 @@ export interface SnapshotHeader {
   /** Every configuration that applies to a slot above the snapshot's, up to alpha above it. */
   readonly configurations: readonly ActiveConfiguration[];
   readonly store: StoreHeader;
+  /** Set if the snapshot is of no use without the runs in its directory. Other snapshots are *portable*. */
+  readonly isLocal?: boolean;
+}
+
+/** The form of a snapshot shows in this many of its first bytes. */
+export const FORM_BYTES = CHUNK_HEADER_BYTES + MAGIC.length + 2;
+
+export function isPortable(firstBytes: Uint8Array): boolean {
+  return readUint16(firstBytes, FORM_BYTES - 2) === SNAPSHOT_VERSION;
 }
 
 export function encodeHeader(header: SnapshotHeader, buffer: ChunkBuffer): Buffer {
@@ -66,7 +77,7 @@ export function encodeHeader(header: SnapshotHeader, buffer: ChunkBuffer): Buffe
   const chunk = buffer.begin(KIND_HEADER, FIXED_BYTES + configurationsBytes + replication.length);
   const target = chunk.subarray(CHUNK_HEADER_BYTES);
   target.set(MAGIC, 0);
-  writeUint16(target, 8, SNAPSHOT_VERSION);
+  writeUint16(target, 8, header.isLocal === true ? LOCAL_SNAPSHOT_VERSION : SNAPSHOT_VERSION);
   target.set(Buffer.from(cluster, 'hex'), 10);
   writeUint48(target, 26, applier.applied);
   writeUint48(target, 32, applier.epoch.round);
@@ -97,9 +108,9 @@ export function encodeHeader(header: SnapshotHeader, buffer: ChunkBuffer): Buffe
 export function decodeHeader(fields: Buffer): SnapshotHeader {
   if (MAGIC.compare(fields, 0, 8) !== 0) throw new Corruption('it does not begin with "PaxosKVS"');
   const version = readUint16(fields, 8);
-  if (version !== SNAPSHOT_VERSION) {
+  if (version !== SNAPSHOT_VERSION && version !== LOCAL_SNAPSHOT_VERSION) {
     throw new NewerData(
-      `a snapshot has format version ${version}; this program supports version ${SNAPSHOT_VERSION}`,
+      `a snapshot has format version ${version}; this program supports versions up to ${LOCAL_SNAPSHOT_VERSION}`,
     );
   }
   if (fields.length < FIXED_BYTES) throw new Corruption('the header is too short');
@@ -114,6 +125,7 @@ export function decodeHeader(fields: Buffer): SnapshotHeader {
       ...(rest.length > 0 && { replication: decodeReplication(rest) }),
     },
     configurations,
+    ...(version === LOCAL_SNAPSHOT_VERSION && { isLocal: true }),
     store: {
       revision: readUint48(fields, 56),
       createSequence: readUint48(fields, 62),

@@ -28,7 +28,7 @@ import { beginSectionChunk, COUNT_BYTES, countOf, ITEMS_OFFSET, type SectionWrit
 
 export const KIND_RECORDS = 2;
 /** The sum of the fields above. */
-const RECORD_FIXED_BYTES = 40;
+export const RECORD_FIXED_BYTES = 40;
 /** Keys are shorter than 2^24 bytes. */
 const TYPE_FACTOR = 2 ** 24;
 
@@ -56,7 +56,7 @@ export class RecordsWriter implements SectionWriter {
     const chunk = beginSectionChunk(buffer, KIND_RECORDS, images.length, bytes);
     const view = new DataView(chunk.buffer, chunk.byteOffset, chunk.length);
     let offset = ITEMS_OFFSET;
-    for (const image of images) offset = writeRecord(chunk, view, offset, image);
+    for (const image of images) offset = writeRecord(chunk, view, offset, image, image.value);
     return chunk;
   }
 
@@ -69,8 +69,14 @@ export class RecordsWriter implements SectionWriter {
 }
 
 /** `view` shows the same bytes as `target`, and writes numbers faster. */
-function writeRecord(target: Buffer, view: DataView, offset: number, image: RecordImage): number {
-  const { key, value } = image;
+export function writeRecord(
+  target: Buffer,
+  view: DataView,
+  offset: number,
+  image: RecordHead,
+  value: string,
+): number {
+  const { key } = image;
   view.setUint32(offset, STORED_TYPES.indexOf(image.type) * TYPE_FACTOR + key.length, true);
   view.setUint32(offset + 4, value.length, true);
   setUint48(view, offset + 8, image.createRevision);
@@ -94,36 +100,46 @@ export function readRecords(fields: Buffer, header: SnapshotHeader, restorer: St
   const strings: LocatedRecord[] = [];
   let offset = COUNT_BYTES;
   for (let index = 0; index < count; index += 1) {
-    const keyOffset = offset + RECORD_FIXED_BYTES;
-    const typeAndLength = readUint32(fields, offset);
-    const type = STORED_TYPES[Math.floor(typeAndLength / TYPE_FACTOR)];
-    if (type === undefined) throw new Corruption(`record ${index} of a chunk has an unknown type`);
-    const valueOffset = keyOffset + (typeAndLength % TYPE_FACTOR);
-    const end = valueOffset + readUint32(fields, offset + 4);
-    if (end > fields.length) throw new Corruption(`record ${index} extends beyond the end of its chunk`);
-    const record: LocatedRecord = {
-      key: fields.latin1Slice(keyOffset, valueOffset),
-      type,
-      valueStart: valueOffset,
-      valueEnd: end,
-      createRevision: readUint48(fields, offset + 8),
-      modifyRevision: readUint48(fields, offset + 14),
-      version: readUint48(fields, offset + 20),
-      createSequence: readUint48(fields, offset + 26),
-      expiresAtMs: fields.readDoubleLE(offset + 32),
-    };
-    if (!isPlausible(record, header))
-      throw new Corruption(`record ${index} of a chunk contradicts the header`);
-    if (type === 'string') strings.push(record);
+    const record = readRecord(fields, offset, index, header);
+    if (record.type === 'string') strings.push(record);
     else {
       // Restore the records in key order, which fills the blocks of the ordered index.
       if (strings.length > 0) restorer.restoreStrings(strings.splice(0), fields);
-      restorer.restoreRecord(withValue(record, fields.latin1Slice(valueOffset, end)));
+      restorer.restoreRecord(withValue(record, fields.latin1Slice(record.valueStart, record.valueEnd)));
     }
-    offset = end;
+    offset = record.valueEnd;
   }
   if (offset !== fields.length) throw new Corruption('a chunk of records holds more than its records');
   restorer.restoreStrings(strings, fields);
+}
+
+/** Reads the record at `offset`, which is number `index` in its chunk. */
+export function readRecord(
+  fields: Buffer,
+  offset: number,
+  index: number,
+  header: SnapshotHeader,
+): LocatedRecord {
+  const keyOffset = offset + RECORD_FIXED_BYTES;
+  const typeAndLength = readUint32(fields, offset);
+  const type = STORED_TYPES[Math.floor(typeAndLength / TYPE_FACTOR)];
+  if (type === undefined) throw new Corruption(`record ${index} of a chunk has an unknown type`);
+  const valueOffset = keyOffset + (typeAndLength % TYPE_FACTOR);
+  const end = valueOffset + readUint32(fields, offset + 4);
+  if (end > fields.length) throw new Corruption(`record ${index} extends beyond the end of its chunk`);
+  const record: LocatedRecord = {
+    key: fields.latin1Slice(keyOffset, valueOffset),
+    type,
+    valueStart: valueOffset,
+    valueEnd: end,
+    createRevision: readUint48(fields, offset + 8),
+    modifyRevision: readUint48(fields, offset + 14),
+    version: readUint48(fields, offset + 20),
+    createSequence: readUint48(fields, offset + 26),
+    expiresAtMs: fields.readDoubleLE(offset + 32),
+  };
+  if (!isPlausible(record, header)) throw new Corruption(`record ${index} of a chunk contradicts the header`);
+  return record;
 }
 
 function isPlausible(image: RecordHead, { store }: SnapshotHeader): boolean {

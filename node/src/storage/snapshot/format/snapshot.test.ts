@@ -9,7 +9,7 @@ import { Store } from '../../../kv/store.ts';
 import * as fc from '../../../../lib/testing/fast-check.ts';
 import { type SnapshotDraft, someSnapshotDraft } from './snapshot.arbitrary.ts';
 import { CHUNK_BODY_BYTES_MAX, CHUNK_FIELDS_BYTES, ChunkBuffer, sealChunk } from './chunk.ts';
-import { encodeHeader, SNAPSHOT_VERSION } from './header.ts';
+import { encodeHeader } from './header.ts';
 import { SnapshotReader, type SnapshotSummary, SnapshotVerifier, SnapshotWriter } from './snapshot.ts';
 
 const KEYS = ['a', 'b', 'c', 'user:1', 'user:2', 'user:31', '\xff\x00'];
@@ -302,13 +302,13 @@ test('a length that no chunk has is refused before anything is gathered for it',
 test('a snapshot of another version is refused by its number', () => {
   const view = new Store().openView();
   const header = encodeHeader({ ...DRAFT, store: view.header }, new ChunkBuffer());
-  header.writeUInt16LE(SNAPSHOT_VERSION + 1, 17);
+  header.writeUInt16LE(3, 17);
   sealChunk(header, 0);
   const verifier = new SnapshotVerifier();
   verifier.push(header);
   assert.throws(
     () => verifier.step(),
-    /NewerData: a snapshot has format version 2; this program supports version 1/,
+    /NewerData: a snapshot has format version 3; this program supports versions up to 2/,
   );
 });
 

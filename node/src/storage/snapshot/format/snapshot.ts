@@ -12,6 +12,9 @@
  *
  * After the header and after each marker, the kinds of the sections ascend.
  *
+ * That is the *portable* form. A *local* snapshot has other sections in place of the records and elements
+ * (`local-section.ts`). It differs between replicas, and never leaves its directory.
+ *
  * The end counts what came before it: chunks 6 · bytes 6 · items of all
  * sections 6. Its checksum is the checksum of the whole snapshot.
  *
@@ -21,8 +24,10 @@
 import { Corruption, NewerData } from '../../../../lib/errors.ts';
 import { StoreRestorer } from '../../../kv/store-restorer.ts';
 import type { Store } from '../../../kv/store.ts';
-import type { DatabaseHeader } from '../../../kv/database/database-view.ts';
-import type { ViewContent } from '../../../kv/database/store-view.ts';
+import type { DatabaseHeader, RecordSource } from '../../../kv/database/database-view.ts';
+import type { LocalRestorer, RunSource } from '../../../kv/database/local-restorer.ts';
+import type { StoreView, ViewContent } from '../../../kv/database/store-view.ts';
+import type { HeldRuns } from '../../../kv/heap/cold/held-runs.ts';
 import { readUint48, writeUint48 } from '../../../codec/bytes.ts';
 import {
   CHUNK_HEADER_BYTES,
@@ -42,6 +47,8 @@ import {
   RecentDeletionsWriter,
 } from './recent-deletions-section.ts';
 import { LargeCollections } from './large-collections.ts';
+import { KIND_LOCAL, LocalWriter, readLocal } from './local-section.ts';
+import { decodeRun, KIND_RUN, type RunImage } from './runs-section.ts';
 import { KIND_RECORDS, readRecords, RecordsWriter } from './records-section.ts';
 import { KIND_SESSIONS, readSessions, SessionsWriter } from './sessions-section.ts';
 import {
@@ -63,15 +70,30 @@ export const KIND_END = 9;
 /** The sum of the fields above. */
 const END_BYTES = 18;
 
-/** The sections of a snapshot, in their order. */
+/** The writers of the records of a database, and of what comes in the place of its elements. */
+type DataSections = readonly [records: SectionWriter, ...elements: SectionWriter[]];
+
+/** The sections of a portable snapshot, in their order. */
 export function sectionsOf(view: ViewContent, agreedVersion: number | undefined): SectionWriter[] {
-  const large = new LargeCollections();
+  const dataOf = (source: RecordSource): DataSections => {
+    const large = new LargeCollections();
+    return [new RecordsWriter(source, large), new ElementsWriter(source, large, agreedVersion)];
+  };
+  return withState(view, [view, ...view.otherDatabases].map(dataOf));
+}
+
+/** `data` has the sections of database 0, and then those of the others. */
+function withState(view: ViewContent, data: readonly DataSections[]): SectionWriter[] {
+  const { header, otherDatabases } = view;
+  const [records, ...elements] = data[0] as DataSections;
+  const keys = otherDatabases.reduce((rest, database) => rest - database.header.keys, header.keys);
   return [
-    ...otherDatabasesOf(view, agreedVersion),
-    new RecordsWriter(view, large),
+    ...otherDatabases.flatMap((each, index) => [new MarkerWriter(each.header), ...(data[index + 1] ?? [])]),
+    ...(data.length > 1 ? [new MarkerWriter({ index: 0, keys, replacedAt: header.deletedAllAt })] : []),
+    records,
     new DeletionsWriter(view.deletions),
     new SessionsWriter(view.sessions),
-    new ElementsWriter(view, large, agreedVersion),
+    ...elements,
     new TextsWriter(KIND_WAITS, view.waits),
     new TextsWriter(KIND_DEFINITIONS, view.definitions),
     new TextsWriter(KIND_UPLOADS, view.uploads),
@@ -79,21 +101,6 @@ export function sectionsOf(view: ViewContent, agreedVersion: number | undefined)
     new RecentDeletionsWriter(view.recentDeletions),
     new TextsWriter(KIND_DELIVERIES, view.deliveries),
   ];
-}
-
-function otherDatabasesOf(view: ViewContent, agreedVersion: number | undefined): SectionWriter[] {
-  const { header, otherDatabases } = view;
-  if (otherDatabases.length === 0) return [];
-  const sections = otherDatabases.flatMap((database) => {
-    const large = new LargeCollections();
-    return [
-      new MarkerWriter(database.header),
-      new RecordsWriter(database, large),
-      new ElementsWriter(database, large, agreedVersion),
-    ];
-  });
-  const keys = otherDatabases.reduce((rest, database) => rest - database.header.keys, header.keys);
-  return [...sections, new MarkerWriter({ index: 0, keys, replacedAt: header.deletedAllAt })];
 }
 
 const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map<number, SectionReader>([
@@ -112,7 +119,7 @@ const SECTION_READERS: ReadonlyMap<number, SectionReader> = new Map<number, Sect
 
 /** Yields a snapshot one chunk at a time. The caller must close the view. */
 export class SnapshotWriter {
-  readonly #sections: SectionWriter[];
+  #sections: SectionWriter[];
   readonly #buffer = new ChunkBuffer();
   #header: SnapshotHeader | undefined;
   #ended = false;
@@ -130,8 +137,19 @@ export class SnapshotWriter {
     view: ViewContent,
     agreedVersion: number | undefined = agreedVersionOf(header),
   ) {
-    this.#header = header;
+    this.#header = { ...header, isLocal: false };
     this.#sections = sectionsOf(view, agreedVersion);
+  }
+
+  /** Returns the writer of a local snapshot, which adds the runs that it refers to to `held`. */
+  static local(header: SnapshotHeader, view: StoreView, held: HeldRuns): SnapshotWriter {
+    const writer = new SnapshotWriter(header, view);
+    writer.#header = { ...header, isLocal: true };
+    writer.#sections = withState(
+      view,
+      view.databases.map((database) => [new LocalWriter(database, held)]),
+    );
+    return writer;
   }
 
   /** Bytes that have been yielded. */
@@ -193,11 +211,22 @@ export interface SnapshotSummary {
   readonly items: number;
 }
 
+const NOT_PORTABLE =
+  'it refers to other files in the directory of its replica, so it is not a backup. Make one with paxosctl backup';
+
+/** The sections of a local snapshot stand where a portable one has its records. */
+function rankOf(kind: number): number {
+  return kind === KIND_LOCAL || kind === KIND_RUN ? KIND_RECORDS : kind;
+}
+
 /**
  * Verifies a snapshot without loading it, as a received file requires before it is trusted. This costs little
  * more than computing the checksums.
  */
 export class SnapshotVerifier {
+  /** The runs that a local snapshot has described so far. */
+  readonly runs: RunImage[] = [];
+  readonly #mayBeLocal: boolean;
   readonly #chunks = new ChunkReader();
   #header: SnapshotHeader | undefined;
   #kind = 0;
@@ -205,6 +234,11 @@ export class SnapshotVerifier {
   #items = 0;
   #records = 0;
   readonly #databases: DatabaseHeader[] = [];
+
+  /** Only a caller that has the directory of the snapshot may accept a local one. */
+  constructor(mayBeLocal = false) {
+    this.#mayBeLocal = mayBeLocal;
+  }
 
   /** The header, once it has been received. */
   get header(): SnapshotHeader | undefined {
@@ -264,24 +298,27 @@ export class SnapshotVerifier {
     if (this.#header === undefined) {
       if (kind !== KIND_HEADER) throw new Corruption(`a chunk of kind ${kind} instead of a header`);
       this.#header = decodeHeader(fields);
+      if (this.#header.isLocal === true && !this.#mayBeLocal) throw new Corruption(NOT_PORTABLE);
     } else if (kind === KIND_END) this.#checkEnd(fields, offset, this.#header);
     else if (kind === KIND_DATABASE) this.#checkMarker(decodeMarker(fields));
-    else this.#checkSection(kind, fields);
-    this.#kind = kind === KIND_DATABASE ? KIND_HEADER : kind;
+    else this.#checkSection(kind, fields, this.#header);
+    this.#kind = kind === KIND_DATABASE ? KIND_HEADER : rankOf(kind);
     this.#count += 1;
   }
 
-  #checkSection(kind: number, fields: Buffer): void {
-    if (kind === KIND_HEADER || kind < this.#kind)
+  #checkSection(kind: number, fields: Buffer, { isLocal = false }: SnapshotHeader): void {
+    const rank = rankOf(kind);
+    if (kind === KIND_HEADER || rank < this.#kind)
       throw new Corruption(`a chunk of kind ${kind} after one of kind ${this.#kind}`);
-    if (!SECTION_READERS.has(kind))
+    if (!SECTION_READERS.has(isLocal ? rank : kind))
       throw new NewerData(`a snapshot has a section of the unknown kind ${kind}`);
     const database = this.#databases.at(-1)?.index ?? 0;
-    if (database !== 0 && kind !== KIND_RECORDS && kind !== KIND_ELEMENTS)
+    if (database !== 0 && rank !== KIND_RECORDS && kind !== KIND_ELEMENTS)
       throw new Corruption(`a chunk of kind ${kind} in database ${database}`);
     const count = countOf(fields);
     this.#items += count;
-    if (kind === KIND_RECORDS) this.#records += count;
+    if (kind === KIND_RUN) this.runs.push(decodeRun(fields));
+    else if (rank === KIND_RECORDS) this.#records += count;
   }
 
   #checkMarker(marker: DatabaseHeader): void {
@@ -320,10 +357,16 @@ export class SnapshotVerifier {
 /** Verifies a snapshot and loads it into a new store. If it throws, the store must be discarded. */
 export class SnapshotReader {
   readonly #restorer: StoreRestorer;
-  readonly #verifier = new SnapshotVerifier();
+  readonly #verifier: SnapshotVerifier;
+  readonly #runs: RunSource | undefined;
+  /** It serves consecutive chunks of one database. */
+  #local: LocalRestorer | undefined;
 
-  constructor(store: Store) {
+  /** Without `runs`, it refuses a local snapshot. With them, the store must have a cold tier. */
+  constructor(store: Store, runs?: RunSource) {
     this.#restorer = new StoreRestorer(store);
+    this.#runs = runs;
+    this.#verifier = new SnapshotVerifier(runs !== undefined);
   }
 
   get header(): SnapshotHeader | undefined {
@@ -349,10 +392,23 @@ export class SnapshotReader {
     const chunk = this.#verifier.next();
     if (chunk === undefined) return false;
     const header = this.#verifier.header as SnapshotHeader;
+    if (chunk.kind === KIND_LOCAL || chunk.kind === KIND_RUN) {
+      inChunk(chunk, () => this.#readLocal(chunk, header));
+      return true;
+    }
+    if (this.#local?.isComplete === false) throw damageAt(chunk.offset, 'a page or a run is incomplete');
+    this.#local = undefined;
     if (chunk.kind === KIND_HEADER) this.#begin(header);
     else if (chunk.kind === KIND_END) this.#restorer.finish(header.store.keys);
     else readSection(chunk, header, this.#restorer);
     return true;
+  }
+
+  #readLocal({ kind, fields }: SnapshotChunk, header: SnapshotHeader): void {
+    this.#local ??= this.#restorer.beginLocal(this.#runs as RunSource);
+    if (kind === KIND_LOCAL) return readLocal(fields, header, this.#local);
+    const run = this.#verifier.runs.pop() as RunImage;
+    this.#local.addBlocks(run.serial, run.newestRevision, run);
   }
 
   #begin(header: SnapshotHeader): void {

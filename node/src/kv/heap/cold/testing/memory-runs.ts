@@ -1,13 +1,14 @@
-/** Runs in memory, for tests and the simulator. */
+/** Runs in memory, for tests. */
 import assert from 'node:assert/strict';
 import { ColdTier } from '../cold-tier.ts';
-import type { RunFile, RunFiles } from '../run.ts';
+import type { Run, RunFile, RunFiles } from '../run.ts';
 
 export class MemoryRuns implements RunFiles {
-  /** The appended pieces of each file that exists. */
-  readonly files = new Set<Buffer[]>();
+  /** The appended pieces of each file that exists, by its serial number. */
+  readonly files = new Map<number, Buffer[]>();
   /** Called before each append. The disk refuses it if the result is false. */
   admits = (_bytes: number): boolean => true;
+  #lastSerial = 0;
   /** The background reads in flight. Each function completes one, and `completeReads` calls them. */
   readonly pendingReads: (() => void)[] = [];
   /** Decides when a background read completes. */
@@ -20,28 +21,42 @@ export class MemoryRuns implements RunFiles {
     while (this.pendingReads.length > 0) this.pendingReads.pop()?.();
   }
 
-  damaged(problem: string): never {
-    throw new Error(`a run is damaged: ${problem}`);
+  /** Returns the files that another process would keep for a snapshot. */
+  copy(runs: Iterable<Run>): MemoryRuns {
+    const copy = new MemoryRuns();
+    for (const { file } of runs) copy.files.set(file.serial, [...(this.files.get(file.serial) ?? [])]);
+    copy.#lastSerial = this.#lastSerial;
+    return copy;
   }
 
   create(): RunFile {
-    const pieces: Buffer[] = [];
-    this.files.add(pieces);
+    this.#lastSerial += 1;
+    this.files.set(this.#lastSerial, []);
+    return this.open(this.#lastSerial);
+  }
+
+  open(serial: number): RunFile {
+    const pieces = (): Buffer[] =>
+      this.files.get(serial) ?? assert.fail('runs-outlive-readers: a removed run is never used');
     return {
-      append: (bytes) => this.admits(bytes.length) && pieces.push(Buffer.from(bytes)) > 0,
+      serial,
+      append: (bytes) => this.admits(bytes.length) && pieces().push(Buffer.from(bytes)) > 0,
       seal: () => undefined,
+      sync: (done) => done(),
       read: (offset, target) => {
-        assert(this.files.has(pieces), 'runs-outlive-readers: a removed run is never read');
         this.blockingReads += 1;
-        copyRange(pieces, offset, target);
+        copyRange(pieces(), offset, target);
       },
       readLater: (offset, target, done) =>
         this.schedule(() => {
-          const exists = this.files.has(pieces);
-          if (exists) copyRange(pieces, offset, target);
+          const exists = this.files.has(serial);
+          if (exists) copyRange(pieces(), offset, target);
           done(exists);
         }),
-      remove: () => assert(this.files.delete(pieces), 'runs-outlive-readers: a run is removed once'),
+      damaged: (problem) => {
+        throw new Error(`a run is damaged: ${problem}`);
+      },
+      remove: () => assert(this.files.delete(serial), 'runs-outlive-readers: a run is removed once'),
     };
   }
 }
@@ -58,6 +73,6 @@ function copyRange(pieces: readonly Buffer[], offset: number, target: Uint8Array
 }
 
 /** A tier with small blocks, in which nearly every value is cold. */
-export function tinyTier(dataBytes = 0, runs = new MemoryRuns()): ColdTier {
+export function tinyTier(dataBytes = 0, runs: RunFiles = new MemoryRuns()): ColdTier {
   return new ColdTier(runs, { dataBytes }, 256);
 }

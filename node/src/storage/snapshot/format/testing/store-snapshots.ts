@@ -1,4 +1,5 @@
 /** A store as the bytes of a snapshot and back, without files. */
+import type { HeldRuns } from '../../../../kv/heap/cold/held-runs.ts';
 import { Store } from '../../../../kv/store.ts';
 import { Caller } from '../../../../kv/testing/caller.ts';
 import { SnapshotReader, SnapshotWriter } from '../snapshot.ts';
@@ -35,6 +36,19 @@ export function snapshotOf(store: Store, between: () => void = () => undefined, 
     chunks.push(Buffer.from(chunk));
     between();
   }
+  return Buffer.concat(chunks);
+}
+
+/** Like `snapshotOf`, for a local snapshot. It keeps its runs in `held`. */
+export function localSnapshotOf(store: Store, held: HeldRuns, between: () => void = () => undefined): Buffer {
+  const view = store.openView();
+  const writer = SnapshotWriter.local({ ...HEADER, configurations: [], store: view.header }, view, held);
+  const chunks: Buffer[] = [];
+  for (let chunk = writer.next(); chunk !== undefined; chunk = writer.next()) {
+    chunks.push(Buffer.from(chunk));
+    between();
+  }
+  view.close();
   return Buffer.concat(chunks);
 }
 
