@@ -153,7 +153,8 @@ test('a replica that was away gets a portable snapshot, which both sides then re
 });
 
 test('the data must fit in memory until the cluster has version 8', async (t) => {
-  const { port } = await start(t, 1, { PAXOSKV_MAX_CLUSTER_VERSION: '7' });
+  const { cluster, port } = await start(t, 1, { PAXOSKV_MAX_CLUSTER_VERSION: '7' });
   assert.equal(await enqueue(port), "-OOM command not allowed when used memory > 'maxmemory'.\r\n");
   assert.match(await askOnce(port, 'INFO', 'memory'), /^data_quota_volume:0\r/m);
+  assert.deepEqual(filesIn(cluster.directoryOf(0), 'cold'), []);
 });

@@ -24,8 +24,9 @@ export function scratchTier(directory: string): ColdTier {
     throw refused(`a scratch file in ${directory} has lost a value: ${problem}`, REMEDY);
   };
   const failed = (serial: number, { message }: Error): never => damaged(serial, message);
-  const runs = new DiskRuns(directory, { refused: warn, damaged, failed }, { isScratch: true });
-  return new ColdTier(runs, memoryBudget({ memoryBytes: memoryLimitBytes() }));
+  const runs = new DiskRuns(directory, { refused: warn, damaged, failed });
+  const files = { create: () => runs.create(true), open: (serial: number) => runs.open(serial) };
+  return new ColdTier(files, memoryBudget({ memoryBytes: memoryLimitBytes() }));
 }
 
 /** The runs beside a local snapshot. They are held for ever, so they are only read. */

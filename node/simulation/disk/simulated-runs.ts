@@ -25,11 +25,11 @@ export class SimulatedRuns implements RunFiles {
     this.#lastSerial = lastRunSerial(disk.directory.names.keys());
   }
 
-  create(): RunFile {
+  create(isScratch: boolean): RunFile {
     this.#lastSerial += 1;
     const inode = new Inode();
-    this.#change({ kind: 'create', name: runName(this.#lastSerial), inode });
-    return this.#file(this.#lastSerial, inode);
+    if (!isScratch) this.#change({ kind: 'create', name: runName(this.#lastSerial), inode });
+    return this.#file(this.#lastSerial, inode, isScratch);
   }
 
   open(serial: number): RunFile {
@@ -37,11 +37,12 @@ export class SimulatedRuns implements RunFiles {
   }
 
   /** Unlike a real one, a sealed run is not synced until a snapshot asks for that. */
-  #file(serial: number, inode: Inode): RunFile {
+  #file(serial: number, inode: Inode, isScratch = false): RunFile {
     const disk = this.#disk;
     let isRemoved = false;
     return {
       serial,
+      isScratch,
       append: (bytes) => {
         if (bytes.length > disk.capacityBytes - disk.usedBytes || this.#random.chance(REFUSAL_CHANCE))
           return false;
@@ -71,7 +72,7 @@ export class SimulatedRuns implements RunFiles {
       remove: () => {
         assert(!isRemoved, 'runs-outlive-readers: a run is removed once');
         isRemoved = true;
-        this.#after('access', () => this.#change({ kind: 'unlink', name: runName(serial) }));
+        if (!isScratch) this.#after('access', () => this.#change({ kind: 'unlink', name: runName(serial) }));
       },
     };
   }

@@ -260,6 +260,18 @@ test('a local snapshot and its load read nothing, and keep the runs that the dat
   assert.deepEqual([runs.files.size, figures.fileBytes, figures.obsoleteBytes], [0, 0, 0]);
 });
 
+test('runs have no name before version 8, so a later local snapshot holds their values', () => {
+  const { caller, store, runs } = realSized();
+  store.state.agreedVersion = 7;
+  fillList(caller, 3_000, 16_384);
+  const held = new HeldRuns();
+  store.state.agreedVersion = 8;
+  const snapshot = localSnapshotOf(store, held);
+  assert(runs.files.size > 0);
+  assert.deepEqual([...held], []);
+  assert.equal(restarted(snapshot, tinyTier(2 ** 30), 0).caller.call('LINDEX jobs -1'), jobOf(0, 16_384));
+});
+
 test('values in use stay in memory while a backlog passes through it', () => {
   const { caller, readsOf } = realSized();
   const keys = Array.from({ length: 2_000 }, (_, number) => `hot:${number}`);

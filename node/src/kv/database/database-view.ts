@@ -110,7 +110,7 @@ export class DatabaseView {
   nextLocal(runs: HeldRuns): RecordImage | ColdRecord | undefined {
     const records = this.#records;
     return this.#next((id) => {
-      if (!records.heap.isCold(id)) return this.#imageOf(id);
+      if (!this.#hasAddress(id)) return this.#imageOf(id);
       const head = records.heap.read(id);
       if (head.type !== 'hash') return { head, dueMs: head.expiresAtMs, cold: this.#referTo(id, runs) };
       // Once a hash has been changed or deleted, only its value tells when its fields expire.
@@ -126,6 +126,12 @@ export class DatabaseView {
     heap.isScanning = false;
     return image;
   };
+
+  /** Whether the value lies in a file that outlasts the process. */
+  #hasAddress(id: number): boolean {
+    const { heap } = this.#records;
+    return heap.isCold(id) && heap.runs?.at(heap.place).file.isScratch === false;
+  }
 
   #referTo(id: number, runs: HeldRuns): ColdValue {
     const { heap } = this.#records;
@@ -228,7 +234,7 @@ export class DatabaseView {
     }
     const { heap } = this.#records;
     const bytes = heap.valueBytesOf(this.#versionOf(page));
-    if (heap.isCold(this.#versionOf(page))) yield { cold: this.#referTo(this.#versionOf(page), runs) };
+    if (this.#hasAddress(this.#versionOf(page))) yield { cold: this.#referTo(this.#versionOf(page), runs) };
     else
       for (let offset = 0; offset === 0 || offset < bytes; offset += PIECE_BYTES)
         yield { piece: this.#partOf(page, offset, Math.min(bytes, offset + PIECE_BYTES)), offset, bytes };

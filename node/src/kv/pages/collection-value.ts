@@ -20,7 +20,7 @@ const PACKED_SORTED = '\u0002';
 const COUNT_AT = 7;
 const ROOTS_AT = 8;
 /** Page, height and length. */
-const ROOT_BYTES = 9;
+export const ROOT_BYTES = 9;
 /** Full pages save this much of the 7 or 8 bytes of overhead that lists and streams count per element. */
 const FULL_PAGE_SAVING_BYTES = 6;
 /** Each piece of a Bloom filter has a page, which has a header, an address and an entry in its parent. */
@@ -155,7 +155,7 @@ function placesMemory(type: StoredType, places: ElementPlaces): number {
   return bytes + Math.floor(bytes / 11) - (roots[0] as SequenceRoot).length * FULL_PAGE_SAVING_BYTES;
 }
 
-function rootAt(value: string, at: number): SequenceRoot {
+export function rootAt(value: string, at: number): SequenceRoot {
   return {
     page: integerAt(value, at, 4),
     height: value.charCodeAt(at + 4),

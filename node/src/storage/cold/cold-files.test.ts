@@ -14,16 +14,16 @@ const GIB = 1024 * MIB;
 const damaged = (_serial: number, problem: string): never => assert.fail(problem);
 const failed = (_serial: number, error: Error): never => assert.fail(error);
 
-function runsIn(directory: string, isScratch = false) {
+function runsIn(directory: string) {
   const refusals: string[] = [];
   const refused = ({ message }: Error): number => refusals.push(message);
-  return { refusals, runs: new DiskRuns(directory, { refused, damaged, failed }, { isScratch }) };
+  return { refusals, runs: new DiskRuns(directory, { refused, damaged, failed }) };
 }
 
 for (const isScratch of [false, true])
   test(`a ${isScratch ? 'scratch' : 'named'} run returns what was appended, and reports a missing end`, async (t) => {
     const directory = temporaryDirectory(t, 'runs');
-    const file = runsIn(directory, isScratch).runs.create();
+    const file = runsIn(directory).runs.create(isScratch);
     assert(file.append(Buffer.from('first ')));
     const target = Buffer.alloc(4);
     file.read(0, target);
@@ -48,12 +48,12 @@ test('a later process reads the runs of an earlier one, and reuses none of their
   runs.open(4).read(0, target);
   assert.equal(target.toString(), 'kept');
   assert.throws(() => runs.open(7).read(0, target), /it is missing/);
-  assert.equal(runs.create().serial, 8);
+  assert.equal(runs.create(false).serial, 8);
 });
 
 test('a background read fails beyond the end of its run, and after its removal', async (t) => {
   const directory = temporaryDirectory(t, 'runs');
-  const file = runsIn(directory).runs.create();
+  const file = runsIn(directory).runs.create(false);
   assert(file.append(Buffer.from('first second')));
   const readLater = async (offset: number): Promise<string | false> => {
     const target = Buffer.alloc(4);
@@ -69,8 +69,8 @@ test('a background read fails beyond the end of its run, and after its removal',
 });
 
 test('a disk that takes no file refuses the bytes', (t) => {
-  const { runs, refusals } = runsIn(path.join(temporaryDirectory(t, 'runs'), 'no-directory'), true);
-  const file = runs.create();
+  const { runs, refusals } = runsIn(path.join(temporaryDirectory(t, 'runs'), 'no-directory'));
+  const file = runs.create(true);
   assert.equal(file.append(Buffer.from('bytes')), false);
   assert.match(refusals.join(''), /ENOENT/);
   file.remove();

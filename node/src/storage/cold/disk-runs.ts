@@ -28,8 +28,6 @@ export interface RunListener {
 interface Place {
   readonly directory: string;
   readonly listener: RunListener;
-  /** Scratch files have no name, so the kernel removes them however the process ends. */
-  readonly isScratch: boolean;
   /** One operation at a time, so that they leave the other threads of the pool to the log. */
   background: Promise<void>;
 }
@@ -38,40 +36,42 @@ export class DiskRuns implements RunFiles {
   readonly #place: Place;
   #lastSerial: number | undefined;
 
-  constructor(directory: string, listener: RunListener, { isScratch = false } = {}) {
-    this.#place = { directory, listener, isScratch, background: Promise.resolve() };
+  constructor(directory: string, listener: RunListener) {
+    this.#place = { directory, listener, background: Promise.resolve() };
   }
 
-  create(): RunFile {
-    const { directory, isScratch } = this.#place;
-    this.#lastSerial = (this.#lastSerial ?? (isScratch ? 0 : lastRunSerial(fs.readdirSync(directory)))) + 1;
+  create(isScratch: boolean): RunFile {
+    if (isScratch) return new DiskRun(this.#place, 0, true);
+    this.#lastSerial = (this.#lastSerial ?? lastRunSerial(fs.readdirSync(this.#place.directory))) + 1;
     return this.open(this.#lastSerial);
   }
 
   open(serial: number): RunFile {
-    return new DiskRun(this.#place, serial);
+    return new DiskRun(this.#place, serial, false);
   }
 }
 
 class DiskRun implements RunFile {
   readonly serial: number;
+  readonly isScratch: boolean;
   readonly #place: Place;
   readonly #path: string;
   /** Defined from the first append until the run is sealed and durable, or a scratch file is removed. */
   #descriptor: number | undefined;
   #isRemoved = false;
 
-  constructor(place: Place, serial: number) {
+  constructor(place: Place, serial: number, isScratch: boolean) {
     this.serial = serial;
+    this.isScratch = isScratch;
     this.#place = place;
-    this.#path = path.join(place.directory, place.isScratch ? `cold-${randomUUID()}.tmp` : runName(serial));
+    this.#path = path.join(place.directory, isScratch ? `cold-${randomUUID()}.tmp` : runName(serial));
   }
 
   append(bytes: Uint8Array): boolean {
     try {
       if (this.#descriptor === undefined) {
         this.#descriptor = fs.openSync(this.#path, 'wx+', 0o600);
-        if (this.#place.isScratch) fs.unlinkSync(this.#path);
+        if (this.isScratch) fs.unlinkSync(this.#path);
       }
       fs.writeFileSync(this.#descriptor, bytes);
       return true;
@@ -85,7 +85,7 @@ class DiskRun implements RunFile {
   seal(): void {
     this.#later(async () => {
       await this.#sync();
-      if (!this.#place.isScratch) await this.#close();
+      if (!this.isScratch) await this.#close();
     });
   }
 

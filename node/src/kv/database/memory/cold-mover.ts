@@ -3,6 +3,7 @@
  * the memory for data. Most steps run between commands. A command that outruns them takes steps itself, in
  * proportion to the memory that it takes.
  */
+import { SINCE } from '../../../paxos/cluster-version.ts';
 import type { ColdTier } from '../../heap/cold/cold-tier.ts';
 import { emptySlabs, mergeRuns, type Move } from '../../heap/cold/moves.ts';
 import type { Runs } from '../../heap/cold/runs.ts';
@@ -16,11 +17,12 @@ const READ_WORK = 16;
 /** A command writes this many times what it takes, and looks at up to this many times as much for that. */
 const WRITTEN_PER_GROWN = 2;
 const VISITED_PER_GROWN = 8;
-/** The memory may exceed the data size by this factor: see `MemoryReclaimer`. */
-const MEMORY_TO_SIZE_MAX = 1.1;
+/** Data that fits in its share may take this much of it, so that its gaps alone move nothing to disk. */
+const OVERDRAWN_SHARE = 1.1;
 
 export interface MoverOwner {
   readonly work: WorkMeter;
+  readonly state: { readonly agreedVersion: number };
   readonly quota: { readonly usedBytes: number };
   readonly reclaimer: { readonly allRecords: readonly Records[] };
 }
@@ -78,14 +80,14 @@ export class ColdMover implements ColdHost {
   #limitBytes(): number {
     const { shareBytes, bufferBytes, runBytes, figures } = this.tier;
     if (this.#owner.quota.usedBytes > shareBytes) return shareBytes - bufferBytes - runBytes;
-    return figures.runs === 0 ? Infinity : MEMORY_TO_SIZE_MAX * shareBytes - bufferBytes - runBytes;
+    return figures.runs === 0 ? Infinity : OVERDRAWN_SHARE * shareBytes - bufferBytes - runBytes;
   }
 
   /** Takes a step in emptying old slabs, and returns the bytes written, or undefined if there is none to take. */
   #empty(allRecords: readonly Records[]): number | undefined {
     const task = (this.#emptying ??= this.#planEmptying(allRecords));
     if (task === undefined) return undefined;
-    const { done, value } = advance(task, allRecords);
+    const { done, value } = this.#advance(task, allRecords);
     if (done !== true) return value;
     this.#emptying = undefined;
     if (!value) this.#pauseBytes = this.tier.runBytes;
@@ -121,10 +123,17 @@ export class ColdMover implements ColdHost {
   #merge(allRecords: readonly Records[]): boolean {
     const task = (this.#merging ??= planMerging(allRecords));
     if (task === undefined) return false;
-    const { done, value } = advance(task, allRecords);
+    const { done, value } = this.#advance(task, allRecords);
     if (done === true) this.#merging = undefined;
     if (value === false) task.records.heap.runs?.postponeReview();
     return true;
+  }
+
+  /** A task ends early if its records have been flushed. */
+  #advance({ records, move }: Task, allRecords: readonly Records[]): IteratorResult<number, boolean> {
+    // While the cluster can be rolled back, the directory gets no file that the previous release does not know.
+    (records.heap.runs as Runs).areScratch = this.#owner.state.agreedVersion < SINCE.localSnapshots;
+    return allRecords.includes(records) ? move.next() : move.return(true);
   }
 }
 
@@ -140,9 +149,4 @@ function planMerging(allRecords: readonly Records[]): Task | undefined {
     if (sparse.length > 0) return { records, move: mergeRuns(records.heap, runs, sparse) };
   }
   return undefined;
-}
-
-/** A task ends early if its records have been flushed. */
-function advance({ records, move }: Task, allRecords: readonly Records[]): IteratorResult<number, boolean> {
-  return allRecords.includes(records) ? move.next() : move.return(true);
 }

@@ -14,6 +14,8 @@
 export interface RunFile {
   /** Identifies the file in its directory. */
   readonly serial: number;
+  /** A scratch file has no name and ends with the process, so no snapshot can refer to it. */
+  readonly isScratch: boolean;
   /** Returns false if the disk has refused the bytes. The file then takes no more. */
   append(bytes: Uint8Array): boolean;
   /** Called after the last append. */
@@ -30,7 +32,7 @@ export interface RunFile {
 }
 
 export interface RunFiles {
-  create(): RunFile;
+  create(isScratch: boolean): RunFile;
   /** Returns a sealed file that an earlier process has written. It does not access the disk. */
   open(serial: number): RunFile;
 }

@@ -12,6 +12,8 @@ const SHORT_SHARE = 1 / 32;
 
 export class Runs {
   readonly tier: ColdTier;
+  /** Whether new runs are scratch files. */
+  areScratch = false;
   readonly #runs: (Run | undefined)[] = [];
   readonly #freeNumbers: number[] = [];
   /** How much may have become unused since `findSparse` last found nothing. */
@@ -33,7 +35,7 @@ export class Runs {
   }
 
   /** Nothing merges or removes the run until it is sealed. */
-  create(file = this.tier.files.create()): Run {
+  create(file = this.tier.files.create(this.areScratch)): Run {
     const number = this.#freeNumbers.pop() ?? this.#runs.length;
     assert(number < RUNS_MAX, 'runs-are-merged: a heap has far fewer runs than an address can name');
     const run = new Run(number, file, this.tier.figures);

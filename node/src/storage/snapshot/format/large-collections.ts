@@ -5,11 +5,10 @@
  *     length of the prefix shared with the previous key 1 · length of the rest 3 · the rest ·
  *     number of sequences 1 · sequences, each: page 4 · height 1 · length 4
  */
-import { integerAt, integerText } from '../../../kv/pages/collection-value.ts';
+import { integerAt, integerText, ROOT_BYTES, rootAt } from '../../../kv/pages/collection-value.ts';
 import type { SequenceRoot } from '../../../kv/pages/sequence.ts';
 
 const SHARED_BYTES_MAX = 0xff;
-const ROOT_BYTES = 9;
 const JOINED_ITEMS = 1024;
 
 export interface LargeCollection {
@@ -42,11 +41,7 @@ export class LargeCollections implements Iterable<LargeCollection> {
         key = key.slice(0, text.charCodeAt(at)) + text.slice(at + 4, keyEnd);
         const roots: SequenceRoot[] = [];
         for (at = keyEnd + 1; roots.length < text.charCodeAt(keyEnd); at += ROOT_BYTES)
-          roots.push({
-            page: integerAt(text, at, 4),
-            height: text.charCodeAt(at + 4),
-            length: integerAt(text, at + 5, 4),
-          });
+          roots.push(rootAt(text, at));
         yield { key, roots };
       }
     }

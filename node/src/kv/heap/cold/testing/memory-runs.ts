@@ -29,10 +29,10 @@ export class MemoryRuns implements RunFiles {
     return copy;
   }
 
-  create(): RunFile {
+  create(isScratch: boolean): RunFile {
     this.#lastSerial += 1;
     this.files.set(this.#lastSerial, []);
-    return this.open(this.#lastSerial);
+    return { ...this.open(this.#lastSerial), isScratch };
   }
 
   open(serial: number): RunFile {
@@ -40,6 +40,7 @@ export class MemoryRuns implements RunFiles {
       this.files.get(serial) ?? assert.fail('runs-outlive-readers: a removed run is never used');
     return {
       serial,
+      isScratch: false,
       append: (bytes) => this.admits(bytes.length) && pieces().push(Buffer.from(bytes)) > 0,
       seal: () => undefined,
       sync: (done) => done(),
