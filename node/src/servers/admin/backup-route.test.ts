@@ -45,6 +45,38 @@ test('a backup that waits while the replica halts gets status 503', async (t) =>
   assert.match(await response.text(), /halted because applying slot 4, command 1/);
 });
 
+test('a backup lets the event loop turn although its client never makes it wait', async (t) => {
+  const events: string[] = [];
+  let chunks = 0;
+  const backup = {
+    slot: 5,
+    stampMs: 1,
+    cluster: '00'.repeat(16),
+    keys: 1,
+    estimatedBytes: 1,
+    next: () => {
+      chunks += 1;
+      if (chunks === 1) setImmediate(() => events.push('turn'));
+      if (chunks <= 100) return Buffer.from('x');
+      events.push('end');
+      return undefined;
+    },
+    whenReady: (resume: () => void) => resume(),
+    close: () => undefined,
+  };
+  const port = await serve(t, (routes) =>
+    addBackupRoute(
+      routes,
+      { status: () => ({ halt: undefined }) },
+      { openBackup: () => backup },
+      { request: (begun) => begun(5) },
+      { hold: () => undefined },
+    ),
+  );
+  assert.equal(await (await fetch(`http://127.0.0.1:${port}/v1/backup`)).text(), 'x'.repeat(100));
+  assert.deepEqual(events, ['turn', 'end']);
+});
+
 test('a client that takes a backup too slowly is disconnected, and the backup is closed', async (t) => {
   let closed = 0;
   const endless = {

@@ -11,6 +11,7 @@ import type { Express, Response } from 'express';
 import { CONTENT_CHECK_HEADER } from '../../../lib/admin-api/backup-download.ts';
 import { BACKUP_BYTES_PER_SECOND_MIN, BACKUP_WINDOW_MS } from '../../../lib/admin-api/backup-pace.ts';
 import { RETAIN_HEADER } from '../../../lib/admin-api/log-headers.ts';
+import { CLIENT_SLICE_MS } from '../../flow/limits.ts';
 import { busy, sendProblem } from '../http/transport/problem.ts';
 import { onlyMethods } from '../http/transport/routes.ts';
 import { Failure } from '../../replica/replica-api.ts';
@@ -92,6 +93,18 @@ function send(backup: OpenBackup, response: Response, windowMs: number): void {
     bytes = 0;
   }, windowMs);
   response.once('close', () => clearInterval(look));
+  // A write to a fast client completes without a pass of the event loop, so the backup must yield by itself.
+  // It then takes as long as the others have, or a busy replica would never finish it.
+  let sliceEndMs = 0;
+  const sendSoon = (): void => {
+    const yieldedMs = performance.now();
+    if (yieldedMs < sliceEndMs) return sendNext();
+    setImmediate(() => {
+      const nowMs = performance.now();
+      sliceEndMs = nowMs + Math.min(CLIENT_SLICE_MS, nowMs - yieldedMs);
+      sendNext();
+    });
+  };
   const sendNext = (): void => {
     if (response.destroyed) return;
     const chunk = backup.next();
@@ -102,7 +115,7 @@ function send(backup: OpenBackup, response: Response, windowMs: number): void {
       response.write(chunk, (error) => {
         if (error) return;
         bytes += length;
-        backup.whenReady(sendNext);
+        backup.whenReady(sendSoon);
       });
     }
   };
