@@ -272,6 +272,21 @@ test('runs have no name before version 8, so a later local snapshot holds their 
   assert.equal(restarted(snapshot, tinyTier(2 ** 30), 0).caller.call('LINDEX jobs -1'), jobOf(0, 16_384));
 });
 
+test('a snapshot of a large hash, whose leaves lie in no order, rarely waits for the disk', () => {
+  const { caller, store, runs } = realSized();
+  for (let number = 0; number < 20_000; number += 1)
+    caller.words('HSET', 'hash', `${number}`, jobOf(number, 3_000));
+  settle(store);
+  const { reader, figures } = (store.mover ?? assert.fail('it has a tier')).tier;
+  reader.onFetched = () => undefined;
+  runs.blockingReads = figures.reads = 0;
+  snapshotOf(store, () => runs.completeReads());
+  assert(
+    runs.blockingReads < figures.reads / 20,
+    `${runs.blockingReads} of ${figures.reads} reads have blocked`,
+  );
+});
+
 test('values in use stay in memory while a backlog passes through it', () => {
   const { caller, readsOf } = realSized();
   const keys = Array.from({ length: 2_000 }, (_, number) => `hot:${number}`);

@@ -59,4 +59,28 @@ export const COLD_DATA_MUTANTS: readonly Mutant[] = [
     by: '',
     why: 'a replica that is behind the log would never catch up',
   },
+  // In a simulation, the cache holds all data, so a write hardly ever falls into the wait of a pipeline.
+  {
+    name: 'a read overtakes one of its connection that waits for the disk',
+    file: 'src/replica/reads/cold-reads.ts',
+    replace: 'if (earlier === undefined) return false;',
+    by: 'if (earlier !== null) return false;',
+    why: 'a connection would see a newer state before an older one',
+    seenBy: {
+      file: 'src/replica/reads/cold-reads.test.ts',
+      name: 'a cold read holds up the later reads of its connection, but no others, and leaves the window',
+    },
+  },
+  // In a simulation, a fetch hardly ever is the first to read a damaged block.
+  {
+    name: 'a fetched block enters the cache without its checksum',
+    file: 'src/kv/heap/cold/block-reader.ts',
+    replace: 'if (crc32(own) !== run.checksums[block]) continue;',
+    by: '',
+    why: 'a damaged value would reach a client',
+    seenBy: {
+      file: 'src/kv/heap/cold/block-reader.test.ts',
+      name: 'a damaged block that is fetched is reported when it is needed',
+    },
+  },
 ];

@@ -25,6 +25,8 @@ const COPY_SHARDS = 256;
 
 /** Consecutive keys may be anywhere in memory, so this many records are prefetched at a time. */
 const READ_AHEAD = 32;
+/** The leaves of a large hash or set lie on disk in no order. One step of a backup takes fewer than this. */
+const LEAVES_AHEAD = 64;
 
 /** What a snapshot says about a database before its records. */
 export interface DatabaseHeader {
@@ -195,17 +197,35 @@ export class DatabaseView {
    * Yields the entries of a sequence as they were, one leaf at a time and prefixed with their lengths. A long
    * entry comes alone and without a prefix. Each sequence can be read only once.
    */
-  *entriesOf({ page, height }: SequenceRoot): Generator<StoredEntry> {
-    // The leaf of a long entry never changes, so it has no copy and stays until the view is closed.
-    if (height === 0 && !this.#copiesOf(page).has(page) && isLongLeaf(this.#pages, page)) {
-      yield new LongEntry(this.#pages, page, UNMETERED);
-      return;
+  *entriesOf(root: SequenceRoot): Generator<StoredEntry> {
+    const ahead: number[] = [];
+    for (const leaf of this.#leavesOf(root)) {
+      if (ahead.push(leaf) <= LEAVES_AHEAD) continue;
+      this.#expect(this.#versionOf(leaf));
+      yield this.#takeLeaf(ahead.shift() as number);
     }
-    const bytes = this.#takePage(page);
-    if (height === 0) yield bytes;
+    for (const leaf of ahead) yield this.#takeLeaf(leaf);
+  }
+
+  *#leavesOf({ page, height }: Omit<SequenceRoot, 'length'>): Generator<number> {
+    if (height === 0) yield page;
     else
-      for (const child of childPages(bytes))
-        yield* this.entriesOf({ page: child, height: height - 1, length: 0 });
+      for (const child of childPages(this.#takePage(page)))
+        yield* this.#leavesOf({ page: child, height: height - 1 });
+  }
+
+  #takeLeaf(page: number): StoredEntry {
+    // The leaf of a long entry never changes, so it has no copy and stays until the view is closed.
+    const isLong = !this.#copiesOf(page).has(page) && isLongLeaf(this.#pages, page);
+    return isLong ? new LongEntry(this.#pages, page, UNMETERED) : this.#takePage(page);
+  }
+
+  /** Reads a cold leaf ahead, unless it is so long that those of one window might displace each other. */
+  #expect(leaf: number): void {
+    const { heap } = this.#records;
+    const { runs } = heap;
+    if (runs !== undefined && heap.isCold(leaf) && heap.valueBytesOf(leaf) < runs.tier.blockBytes)
+      runs.tier.reader.expect(runs.at(heap.place), blockOf(heap.place));
   }
 
   /**

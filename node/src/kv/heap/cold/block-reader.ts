@@ -100,11 +100,16 @@ export class BlockReader {
     let from = first;
     while (from < end && cache.has(run, from)) from += 1;
     const bytes = arrival.bytes + run.startOf(end) - run.startOf(from);
-    if (from === end || bytes > AWAITED_SHARE * cache.bytes || this.onFetched === undefined) return false;
+    if (from === end || bytes > AWAITED_SHARE * cache.bytes || !this.#canFetch(run)) return false;
     arrival.bytes = bytes;
     this.#fetchMissing(run, from, end - 1, 'on demand');
     for (let block = from; block < end; block += 1) this.#queue.awaitBlock(run, block, arrival);
     return true;
+  }
+
+  /** Reads a block ahead that a view is going to need. */
+  expect(run: Run, block: number): void {
+    this.#fetchMissing(run, block, block, 'ahead');
   }
 
   /** Returns how many blocks to read ahead. See `ReadPatterns.noteUse`. */
@@ -147,7 +152,7 @@ export class BlockReader {
 
   /** Goes from one block to the other, in either direction. */
   #fetchMissing(run: Run, from: number, to: number, kind: 'ahead' | 'on demand'): void {
-    if (this.onFetched === undefined) return;
+    if (!this.#canFetch(run)) return;
     const step = to < from ? -1 : 1;
     for (let block = from; (to - block) * step >= 0; block += step) {
       if (kind === 'ahead' && this.#queue.aheadCount >= AHEAD_FETCHES_MAX) return;
@@ -167,6 +172,10 @@ export class BlockReader {
       last = next;
     }
     return last;
+  }
+
+  #canFetch({ file }: Run): boolean {
+    return this.onFetched !== undefined && !file.isScratch;
   }
 
   #isMissing(run: Run, block: number): boolean {
