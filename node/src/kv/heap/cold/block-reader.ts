@@ -42,6 +42,8 @@ export class BlockReader {
   readonly #queue: FetchQueue;
   readonly #spanBytes: number;
   #buffer: Uint8Array | undefined;
+  /** Where the block of the last call of `expect` lies. */
+  #expectedPlace = 0;
 
   constructor(owner: ReaderOwner, cache: BlockCache) {
     this.#owner = owner;
@@ -107,9 +109,14 @@ export class BlockReader {
     return true;
   }
 
-  /** Reads a block ahead that a view is going to need. */
+  /** Reads a block ahead that a view is going to need. A view that goes through a run gets whole spans. */
   expect(run: Run, block: number): void {
-    this.#fetchMissing(run, block, block, 'ahead');
+    const place = run.placeOf(block);
+    const step = Math.abs(place - this.#expectedPlace) === 1 ? place - this.#expectedPlace : 0;
+    this.#expectedPlace = place;
+    if (!this.#isMissing(run, block)) return;
+    const last = this.#reach(run, block, step * SPAN_BLOCKS, this.#spanBytes, () => true);
+    this.#fetchMissing(run, block, last, 'ahead');
   }
 
   /** Returns how many blocks to read ahead. See `ReadPatterns.noteUse`. */
