@@ -206,6 +206,25 @@ for (const bytes of [1_000, 16_384, 3 * MIB]) {
   });
 }
 
+for (const pop of ['RPOP', 'LPOP']) {
+  test(`a drain with ${pop} waits for the disk only at the start of each run`, () => {
+    const { caller, store, runs, figures } = realSized();
+    fillList(caller, 5_000, 16_384);
+    settle(store);
+    (store.mover ?? assert.fail('it has a tier')).tier.reader.onFetched = () => undefined;
+    const runCount = figures.runs;
+    runs.blockingReads = 0;
+    for (let number = 0; number < 5_000; number += 1) {
+      caller.call(`${pop} jobs`);
+      if (number % 4 === 0) runs.completeReads();
+    }
+    assert(
+      runs.blockingReads <= 2 * runCount,
+      `${runs.blockingReads} reads have blocked in ${runCount} runs`,
+    );
+  });
+}
+
 test('a snapshot of random keys reads each block about once, and brings no value back', () => {
   const { caller, store, figures, readsOf } = realSized();
   const random = new Random(SEED);

@@ -24,6 +24,8 @@ export interface Child {
   readonly page: number;
   readonly firstLeaf: number;
   readonly count: number;
+  /** If it is undefined, it has to be read from the first leaf, which may be on disk. */
+  readonly prefix?: number | undefined;
 }
 
 /** Reads a big-endian word. The methods of `Buffer` are several times slower because of their checks. */
@@ -78,6 +80,7 @@ export function readChild(bytes: Uint8Array, at: number): Child {
     page: wordAt(bytes, at),
     firstLeaf: wordAt(bytes, at + FIRST_LEAF),
     count: wordAt(bytes, at + COUNT),
+    prefix: wordAt(bytes, at + PREFIX),
   };
 }
 

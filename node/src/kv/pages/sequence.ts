@@ -373,8 +373,8 @@ export class Sequence {
     return new SequenceCursor(this.#pages, this.#root, this.#length).seekPosition(this.#height, position);
   }
 
-  #childText({ page, firstLeaf, count }: Child): string {
-    const prefix = prefixAt(this.#pages.locatePart(firstLeaf, 0, HEAD_BYTES), this.#pages.start);
+  #childText({ page, firstLeaf, count, prefix: known }: Child): string {
+    const prefix = known ?? prefixAt(this.#pages.locatePart(firstLeaf, 0, HEAD_BYTES), this.#pages.start);
     return wordText(page) + wordText(firstLeaf) + wordText(count) + wordText(prefix);
   }
 
@@ -567,7 +567,8 @@ export class Sequence {
         this.#remove(child.page, height - 1, child.count, first, end);
         changed = kept.length;
         const firstLeaf = this.#firstLeaf(child.page, height - 1);
-        kept.push({ page: child.page, firstLeaf, count: child.count - (end - first) });
+        const prefix = first > 0 ? child.prefix : undefined;
+        kept.push({ page: child.page, firstLeaf, count: child.count - (end - first), prefix });
       }
     }
     if (changed >= 0) this.#join(kept, changed, height - 1);
