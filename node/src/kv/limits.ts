@@ -26,8 +26,9 @@ export const STREAM_ENTRY_BYTES_MAX = 384 * 1024 * 1024;
 export const CREATED_KEY_BYTES_MAX = 64 * 1024;
 
 /**
- * The overhead of a record beyond its key and value: its header, its index entries and its share of the
- * fragmentation. From 100,000 keys on, the estimate is within 10% of the memory that the process uses.
+ * The overhead of a record beyond its key and value: its header, its index entries, an expiry time and its
+ * share of the fragmentation. A key without an expiry time takes about 30 bytes less. It counts the same,
+ * because `EXPIRE` is accepted over the quota, and so must find its memory reserved.
  */
 export const RECORD_BYTES = 112;
 

@@ -37,8 +37,8 @@ test('long values fill the volume quota, and the error names the volume', () => 
 test('keys may take three quarters of the safe quota, and the error names the memory', () => {
   const [message, bytes] = fill(storeWith(), 1_000);
   assert.match(message, /^OOM .* more memory$/);
-  // In memory, a key takes 120 bytes, its name, the address of its value, and 1/128 of its content.
-  assertNear(bytes, (((0.75 * SAFE_BYTES) / (120 + 10 + 8 + 1_010 / 128)) * (112 + 1_010)) / 1.001);
+  // In memory, a key takes 80 bytes, its name, the address of its value, and 1/128 of its content.
+  assertNear(bytes, (((0.75 * SAFE_BYTES) / (80 + 10 + 8 + 1_010 / 128)) * (112 + 1_010)) / 1.001);
 });
 
 test('keys that leave nothing to put on disk get the whole safe quota', () => {

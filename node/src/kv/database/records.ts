@@ -247,6 +247,7 @@ export class Records {
   }
 
   #resizeValue(fromBytes: number, toBytes: number): void {
+    if (fromBytes === toBytes) return;
     this.#grow(toBytes - fromBytes);
     this.#growHeads(headBytesOf(0, toBytes, 0) - headBytesOf(0, fromBytes, 0));
   }
@@ -380,17 +381,18 @@ export class Records {
       source.copy(this.heap.locate(id), this.heap.start, record.valueStart, record.valueEnd);
       return id;
     });
-    this.#index.addAll(ids);
+    this.#index.addAll(
+      ids,
+      records.map(({ key }) => this.#index.hash(key)),
+    );
   }
 
   /** Creates a record. The caller must write its value and add it to the hash table. */
   #enter(head: RecordHead, valueBytes: number): number {
     const { key, expiresAtMs, createSequence } = head;
-    const hash = this.#index.hash(key);
     const id = this.heap.allocate(
       key,
       valueBytes,
-      hash,
       head.createRevision,
       head.modifyRevision,
       head.version,
@@ -452,7 +454,7 @@ export class Records {
     this.#grow(-bytes);
     this.pageHistory.keepIfPinned(id);
     this.pageHistory.noteDeleted(bytes + RECORD_BYTES);
-    this.#index.remove(id, this.heap.hashOf(id));
+    this.#index.remove(id, this.#index.hash(key));
     this.#expiryOf(this.heap.expiresAtMsOf(id)).remove(id);
     const sequence = this.heap.createSequenceOf(id);
     this.byCreation.remove(sequence, id);

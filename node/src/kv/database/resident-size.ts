@@ -3,18 +3,19 @@
  * depends only on the state, and its constants belong to the cluster version.
  */
 import { RESIDENT_VALUE_BYTES_MAX } from '../heap/record-heap.ts';
-import { STUB_BYTES } from '../heap/slab.ts';
+import { STUB_BYTES } from '../heap/record-layout.ts';
 import type { Contents } from '../pages/collection-value.ts';
 import { SHORT_ENTRY_BYTES_MAX } from '../pages/long-entry.ts';
 
-/** The header of a record, and its entries in the indexes. */
-const KEY_BYTES = 120;
-const EXPIRY_BYTES = 16;
+/** The header of a record, its padding, and its entries in the indexes. */
+const KEY_BYTES = 80;
+/** The longer header, and the entry in the expiry heap. */
+const EXPIRY_BYTES = 28;
 /** The addresses of pages and the tables of blocks. */
 const CONTENT_SHARE = 1 / 128;
 
 /** An inner node with the addresses of its leaves, which each sequence needs once it exceeds one leaf. */
-const TREE_BYTES = 112;
+const TREE_BYTES = 80;
 
 /** The part of a collection's pages that stays in memory, however few they are. */
 export function treeBytesOf(contents: Contents): number {

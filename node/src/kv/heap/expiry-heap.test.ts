@@ -10,9 +10,7 @@ test('ExpiryHeap has the record due first on top, whatever is placed, moved and 
     fc.property(fc.array(change, { maxLength: 200 }), (changes) => {
       const heap = new RecordHeap();
       const due = new ExpiryHeap(heap);
-      const ids = Array.from({ length: 31 }, (_, index) =>
-        heap.allocate(`k${index}`, 0, 0, 1, 1, 1, 0, index),
-      );
+      const ids = Array.from({ length: 31 }, (_, index) => heap.allocate(`k${index}`, 0, 1, 1, 1, 0, index));
       for (const [index, expiry] of changes) {
         const id = ids[index] as number;
         heap.setExpiresAtMs(id, expiry);

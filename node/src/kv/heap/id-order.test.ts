@@ -182,7 +182,7 @@ test('IdOrder finds each key after a sweep has put keys with different beginning
     { length: 30_000 },
     (_, number) => `${number % 97}:${'x'.repeat(number % 7)}${number}`,
   );
-  const ids = new Map(keys.map((key) => [key, heap.allocate(key, 0, 0, 1, 1, 1, 0, 0)]));
+  const ids = new Map(keys.map((key) => [key, heap.allocate(key, 0, 1, 1, 1, 0, 0)]));
   for (const [key, id] of ids) order.add(key, id);
   for (const key of keys.filter((_, number) => number % 5 !== 0)) {
     order.remove(key, ids.get(key) as number);
@@ -221,7 +221,7 @@ test('IdOrder keeps keys in the order of their bytes, whatever they begin with',
     fc.property(fc.uniqueArray(key, { maxLength: 1_500, size: 'max' }), fc.uniqueArray(key), (keys, gone) => {
       const heap = new RecordHeap();
       const order = new IdOrder<string>(new KeyPlaces(heap), (id) => heap.remove(id));
-      const ids = new Map(keys.map((each) => [each, heap.allocate(each, 0, 0, 1, 1, 1, 0, 0)]));
+      const ids = new Map(keys.map((each) => [each, heap.allocate(each, 0, 1, 1, 1, 0, 0)]));
       for (const [each, id] of ids) order.add(each, id);
       const removed = [...gone, ...keys.slice(keys.length / 3)].filter((each) => ids.has(each));
       for (const each of new Set(removed)) {

@@ -5,7 +5,7 @@ import { KeyIndex } from './key-index.ts';
 import { RecordHeap } from './record-heap.ts';
 
 function add(heap: RecordHeap, index: KeyIndex, key: string): number {
-  const id = heap.allocate(key, 0, index.hash(key), 1, 1, 1, 0, 0);
+  const id = heap.allocate(key, 0, 1, 1, 1, 0, 0);
   index.add(id, index.hash(key));
   return id;
 }
@@ -75,5 +75,5 @@ test('a table that has just grown takes over all keys in steps, without further 
       ids,
     );
   }
-  assert.equal(steps, 9);
+  assert.equal(steps, 8);
 });

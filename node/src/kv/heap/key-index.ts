@@ -16,8 +16,8 @@ const FULL = 0.75;
 const SPARSE = 0.45;
 /** The load factor of a new table, far enough from both bounds to amortize the rehashing. */
 const FITTED = 0.55;
-/** The load factor of a new table while keys are only added. Doubling the table makes that faster. */
-const GROWN = FULL / 2;
+/** The load factor of a new table while keys are only added (16 bytes per key). A lower one rehashes less. */
+const GROWN = 0.5;
 /** The slots rehashed per change, enough to empty the old table long before the new one is full. */
 const MOVED_PER_CHANGE = 40;
 /** The slots rehashed per call of `tidy`, in a few tenths of a millisecond. */
@@ -146,8 +146,7 @@ export class KeyIndex {
   }
 
   /** Faster than adding them one by one. See `prefetch`. */
-  addAll(ids: readonly number[]): void {
-    const hashes = ids.map((id) => this.#heap.hashOf(id));
+  addAll(ids: readonly number[], hashes: readonly number[]): void {
     const entries = this.#entries;
     let read = 0;
     for (const hash of hashes) read ^= entries[homeOf(entries, hash)] as number;

@@ -4,7 +4,6 @@ import { test } from 'node:test';
 import { THOROUGH } from '../../../lib/testing/thorough.ts';
 import { keyWords } from './key-words.ts';
 import { RecordHeap } from './record-heap.ts';
-import { PAGE_SEQUENCE } from './slab.ts';
 
 /** A seeded random number generator, so that runs are reproducible. */
 function generator(seed: number): (below: number) => number {
@@ -37,7 +36,7 @@ test('RecordHeap holds what a map holds through many changes of any size, and li
     if (ids.length < 2_000 || (isFilling && kind < 8) || (!isEmptying && kind === 0)) {
       sequence += 1;
       const record = { key: `key ${sequence}`, value: textOf(length, step) };
-      const id = heap.allocate(record.key, length, 0, 1, 1, 1, 0, 0);
+      const id = heap.allocate(record.key, length, 1, 1, 1, 0, 0);
       heap.setValue(id, record.value);
       assert.ok(!expected.has(id));
       expected.set(id, record);
@@ -83,16 +82,13 @@ test('RecordHeap holds what a map holds through many changes of any size, and li
   assertDense(heap, expected);
 });
 
-/**
- * Gaps take at most a twelfth of the space, except in slabs that are in use. Each record has a 64-byte
- * header.
- */
+/** Gaps take at most a twelfth of the space, except in slabs that are in use. A header has up to 56 bytes. */
 function assertDense(heap: RecordHeap, expected: Map<number, { key: string; value: string }>): void {
   let bytes = 0;
   for (const [id, { key, value }] of expected) {
     assert.ok(heap.hasKey(id, keyWords(key), key.length));
     assert.equal(heap.valueOf(id), value);
-    bytes += 64 + Math.ceil((key.length + value.length) / 8) * 8;
+    bytes += (key.length + value.length > 456 ? 56 : 32) + Math.ceil((key.length + value.length) / 8) * 8;
   }
   const share = heap.capacityBytes / bytes;
   assert.ok(share < 1.35, `${heap.capacityBytes} bytes are taken for ${bytes}`);
@@ -100,9 +96,7 @@ function assertDense(heap: RecordHeap, expected: Map<number, { key: string; valu
 
 test('RecordHeap gives back the memory of what is deleted', () => {
   const heap = new RecordHeap();
-  const ids = Array.from({ length: 50_000 }, (_, index) =>
-    heap.allocate(`${index}`, 200, 0, 1, 1, 1, 0, index),
-  );
+  const ids = Array.from({ length: 50_000 }, (_, index) => heap.allocate(`${index}`, 200, 1, 1, 1, 0, index));
   const full = heap.capacityBytes;
   for (const [index, id] of ids.entries()) if (index % 20 !== 0) heap.remove(id);
   while (heap.tidy());
@@ -124,13 +118,13 @@ test('RecordHeap reuses its slabs during a turnover of pages, and gives them bac
   for (const [index, id] of ids.entries()) assert.equal(heap.valueOf(id).trimEnd(), String(-index));
   for (const id of ids.slice(0, 10_000)) heap.remove(id);
   while (heap.tidy());
-  assert.ok(heap.capacityBytes < 10_000 * 4160 * 1.04, `${heap.capacityBytes} bytes are taken`);
+  assert.ok(heap.capacityBytes < 10_000 * 4152 * 1.04, `${heap.capacityBytes} bytes are taken`);
 });
 
 test('RecordHeap puts new keys into the gaps of deleted ones, so that random turnover moves nothing', () => {
   const draw = generator(7);
   const heap = new RecordHeap();
-  const add = (): number => heap.allocate('key', 100, 0, 1, 1, 1, 0, 0);
+  const add = (): number => heap.allocate('key', 100, 1, 1, 1, 0, 0);
   const ids = Array.from({ length: 20_000 }, add);
   const kept = ids.shift() as number;
   const [slab, start, capacityBytes] = [heap.locate(kept), heap.start, heap.capacityBytes];
@@ -168,7 +162,7 @@ test('RecordHeap keeps ids through mass deletes and refills, and uses the free o
     }
     heap.tidy();
     for (let id = 0; id < 30_000; id += 1) {
-      assert.equal(heap.isSame(id, PAGE_SEQUENCE, 1) ? heap.valueOf(id) : undefined, expected.get(id));
+      assert.equal(heap.isSame(id, 0, 1) ? heap.valueOf(id) : undefined, expected.get(id));
     }
     assert.ok(heap.addressBytes < 30_000 + size * 10, `${heap.addressBytes} bytes for ${size} ids`);
   }
@@ -201,7 +195,7 @@ for (const bytes of [30_000, 100_000]) {
 
 test('over its budget RecordHeap leaves a value enough room that short appends do not move it', () => {
   const heap = new RecordHeap();
-  const ids = Array.from({ length: 1_000 }, (_, index) => heap.allocate('key', 30_000, 0, 1, 1, 1, 0, index));
+  const ids = Array.from({ length: 1_000 }, (_, index) => heap.allocate('key', 30_000, 1, 1, 1, 0, index));
   for (const id of ids) heap.append(id, 'grows beyond its place');
   const roomy = heap.capacityBytes;
   heap.budgetBytes = 0;
@@ -220,7 +214,7 @@ test('keys of any length are told apart by each end, whatever value follows them
   const heap = new RecordHeap();
   for (const length of [1, 2, 3, 4, 5, 8, 9, 16_383, 16_384, 16_385]) {
     const rest = '\xff'.repeat(length - 1);
-    const id = heap.allocate(`${rest}\xff`, 0, 0, 1, 1, 1, 0, length);
+    const id = heap.allocate(`${rest}\xff`, 0, 1, 1, 1, 0, length);
     heap.setValue(id, 'value');
     const keys = [`${rest}\xff`, `${rest}\0`, `\0${rest}`, rest, `${rest}\xffv`];
     assert.deepEqual(
@@ -234,7 +228,7 @@ test('gaps stay within the slack, and are given back when it is withdrawn', () =
   const heap = new RecordHeap();
   heap.slackBytes = 256 * 1024;
   for (let index = 0; index < 5_000; index += 1) {
-    const id = heap.addPage('p'.repeat(192), 1);
+    const id = heap.addPage('p'.repeat(224), 1);
     if (index % 20 !== 0) heap.remove(id);
   }
   const liveBytes = 250 * 256;

@@ -2,8 +2,8 @@
  * Stores the records as bytes outside the JavaScript heap, so that V8's garbage collector has nothing to
  * mark, however many there are.
  *
- * `RecordSpace` allocates the records, and `slab.ts` has their layout. Any change may also move the values in
- * the oldest slabs to disk (`cold/`). They are then read from there.
+ * `RecordSpace` allocates the records, and `record-layout.ts` has their layout. Any change may also move the
+ * values in the oldest slabs to disk (`cold/`). They are then read from there.
  */
 import { CACHE_LINE_BYTES, CACHE_LINE_WORDS, keepRead } from './cache-lines.ts';
 import type { ColdTier } from './cold/cold-tier.ts';
@@ -12,36 +12,41 @@ import { COLD, REVISION_BYTES } from './cold/run.ts';
 import { Runs } from './cold/runs.ts';
 import { KeyRecord } from './key-record.ts';
 import { TAIL_MASKS } from './key-words.ts';
-import { GAPS_SHARE, NONE, RecordSpace, SLAB_UNITS_MAX } from './record-space.ts';
 import {
   CREATE_REVISION,
   CREATE_SEQUENCE,
-  EXPIRES_AT,
-  HASH,
-  HEADER_BYTES,
-  HEADER_UNITS,
-  ID,
+  duePositionAt,
+  expiryAt,
   idAt,
-  KEY_BYTES,
+  isLong,
+  isUsed,
+  keyBytesAt,
+  keyStartAt,
+  markUsed,
   MODIFY_REVISION,
-  PAGE_SEQUENCE,
-  type Slab,
+  numberAt,
+  PAGE,
+  raiseVersionAt,
+  setDuePositionAt,
+  setExpiryAt,
+  setNumberAt,
+  setShape,
+  setTypeAt,
   STUB,
   STUB_BYTES,
-  TYPE_AND_DUE,
-  UNIT,
-  UNITS,
+  TIMED,
+  traitsAt,
+  typeAt,
+  unitsAt,
   unitsFor,
   unitsNeeded,
-  USED,
-  VALUE_BYTES,
+  valueBytesAt,
   valueStartAt,
   VERSION,
-} from './slab.ts';
+} from './record-layout.ts';
+import { GAPS_SHARE, NONE, RecordSpace, SLAB_UNITS_MAX } from './record-space.ts';
+import { type Slab, UNIT } from './slab.ts';
 import { SEQUENCES_TAG, STORED_TYPES, type StoredType } from './value-type.ts';
-
-const TYPE_SHIFT = 28;
-const DUE_MASK = (1 << TYPE_SHIFT) - 1;
 
 /** A growing value gets 1/16 of its size as room. */
 const ROOM_SHARE = 16;
@@ -108,87 +113,73 @@ export class RecordHeap extends RecordSpace {
     return this.#count;
   }
 
-  /** Allocates a record. The caller writes its value with `setValue` or through `locate`. */
+  /** Allocates the record of a key. The caller writes its value with `setValue` or through `locate`. */
   allocate(
     key: string,
     valueBytes: number,
-    hash: number,
     createRevision: number,
     modifyRevision: number,
     version: number,
     expiresAtMs: number,
     createSequence: number,
   ): number {
-    this.#beforeChange();
-    const id = this.addresses.take();
-    this.#count += 1;
-    const units = unitsFor(key.length + valueBytes);
-    const slab = key === '' ? this.reserve(id, units) : this.reserveGap(id, units);
-    this.#writeHeader(
-      slab,
-      key.length,
-      valueBytes,
-      hash,
-      createRevision,
-      modifyRevision,
-      version,
-      expiresAtMs,
-      createSequence,
-    );
-    if (key !== '') slab.bytes.latin1Write(key, this.foundUnit * UNIT + HEADER_BYTES, key.length);
+    const id = this.#takeId();
+    const traits = expiresAtMs === 0 ? 0 : TIMED;
+    const units = unitsFor(key.length + valueBytes, traits);
+    const slab = this.reserveGap(id, units);
+    const unit = this.foundUnit;
+    setShape(slab, unit, traits, units, key.length, valueBytes);
+    setNumberAt(slab, unit, CREATE_REVISION, createRevision);
+    setNumberAt(slab, unit, MODIFY_REVISION, modifyRevision);
+    setNumberAt(slab, unit, VERSION, version);
+    setNumberAt(slab, unit, CREATE_SEQUENCE, createSequence);
+    if (traits === TIMED) {
+      setExpiryAt(slab, unit, expiresAtMs);
+      setDuePositionAt(slab, unit, -1);
+    }
+    slab.bytes.latin1Write(key, keyStartAt(slab, unit), key.length);
     this.moveSome(units);
     return id;
   }
 
-  #writeHeader(
-    slab: Slab,
-    keyBytes: number,
-    valueBytes: number,
-    hash: number,
-    createRevision: number,
-    modifyRevision: number,
-    version: number,
-    expiresAtMs: number,
-    createSequence: number,
-  ): void {
-    const unit = this.foundUnit;
-    slab.numbers[unit + CREATE_REVISION] = createRevision;
-    slab.numbers[unit + MODIFY_REVISION] = modifyRevision;
-    slab.numbers[unit + VERSION] = version;
-    slab.numbers[unit + EXPIRES_AT] = expiresAtMs;
-    slab.numbers[unit + CREATE_SEQUENCE] = createSequence;
-    const word = unit * 2;
-    slab.words[word + TYPE_AND_DUE] = 0;
-    slab.words[word + KEY_BYTES] = keyBytes;
-    slab.words[word + VALUE_BYTES] = valueBytes;
-    slab.words[word + HASH] = hash;
+  #takeId(): number {
+    this.#beforeChange();
+    this.#count += 1;
+    return this.addresses.take();
   }
 
   /** A record without a key. Its value can grow to `roomBytes` without being moved. */
   addPage(value: string, revision: number, roomBytes = value.length): number {
-    const id = this.allocate(
-      '',
-      Math.max(roomBytes, value.length),
-      0,
-      revision,
-      revision,
-      1,
-      0,
-      PAGE_SEQUENCE,
-    );
+    const id = this.#allocatePage(Math.max(roomBytes, value.length), revision);
     const slab = this.slabOf(id);
     this.setValueBytes(slab, value.length);
-    slab.bytes.latin1Write(value, this.foundUnit * UNIT + HEADER_BYTES, value.length);
+    slab.bytes.latin1Write(value, valueStartAt(slab, this.foundUnit), value.length);
     return id;
   }
 
   /** A page of `bytes` bytes that begins with `parts`. The caller writes the rest through `locate`. */
   addLongPage(parts: readonly string[], bytes: number, revision: number): number {
-    const id = this.allocate('', bytes, 0, revision, revision, 1, 0, PAGE_SEQUENCE);
+    const id = this.#allocatePage(bytes, revision);
     const target = this.locate(id);
     let at = this.start;
     for (const part of parts) if (part !== '') at += target.latin1Write(part, at, part.length);
     return id;
+  }
+
+  #allocatePage(bytes: number, revision: number): number {
+    const id = this.#takeId();
+    this.moveSome(unitsAt(this.#placePage(id, bytes, revision), this.foundUnit));
+    return id;
+  }
+
+  /** Also sets `foundUnit`. A page has a modify revision, and the sequence number 0, which no key has. */
+  #placePage(id: number, bytes: number, revision: number): Slab {
+    const units = unitsFor(bytes, PAGE);
+    const slab = this.reserve(id, units);
+    setShape(slab, this.foundUnit, PAGE, units, 0, bytes);
+    setNumberAt(slab, this.foundUnit, MODIFY_REVISION, revision);
+    setNumberAt(slab, this.foundUnit, CREATE_SEQUENCE, 0);
+    return slab;
   }
 
   /** Removes a record and frees its id for reuse. Later changes or `tidy` reclaim the gap. */
@@ -197,9 +188,9 @@ export class RecordHeap extends RecordSpace {
     const number = this.foundSlab;
     const unit = this.foundUnit;
     if (number < COLD) {
-      const { words, serial } = this.slabs[number] as Slab;
-      if (words[unit * 2 + KEY_BYTES] !== 0)
-        this.gaps.add(words[unit * 2 + UNITS] as number, { slab: number, serial, unit });
+      const slab = this.slabs[number] as Slab;
+      if (keyBytesAt(slab, unit) !== 0)
+        this.gaps.add(unitsAt(slab, unit), { slab: number, serial: slab.serial, unit });
       this.release(number, unit);
     }
     this.addresses.free(id);
@@ -211,19 +202,18 @@ export class RecordHeap extends RecordSpace {
   read(id: number, key = this.keyOf(id)): KeyRecord<StoredType> {
     const slab = this.slabOf(id);
     const unit = this.foundUnit;
-    const { numbers } = slab;
-    const valueBytes = slab.words[unit * 2 + VALUE_BYTES] as number;
+    const valueBytes = valueBytesAt(slab, unit);
     return new KeyRecord(
       this,
       id,
       key,
-      STORED_TYPES[(slab.words[unit * 2 + TYPE_AND_DUE] as number) >>> TYPE_SHIFT] as StoredType,
+      STORED_TYPES[typeAt(slab, unit)] as StoredType,
       valueBytes === STUB ? this.valueBytesOf(id) : valueBytes,
-      numbers[unit + CREATE_REVISION] as number,
-      numbers[unit + MODIFY_REVISION] as number,
-      numbers[unit + VERSION] as number,
-      numbers[unit + EXPIRES_AT] as number,
-      numbers[unit + CREATE_SEQUENCE] as number,
+      numberAt(slab, unit, CREATE_REVISION),
+      numberAt(slab, unit, MODIFY_REVISION),
+      numberAt(slab, unit, VERSION),
+      expiryAt(slab, unit),
+      numberAt(slab, unit, CREATE_SEQUENCE),
     );
   }
 
@@ -267,15 +257,15 @@ export class RecordHeap extends RecordSpace {
 
   keyOf(id: number): string {
     const slab = this.slabOf(id);
-    const start = this.foundUnit * UNIT + HEADER_BYTES;
-    return slab.bytes.latin1Slice(start, start + (slab.words[this.foundUnit * 2 + KEY_BYTES] as number));
+    const start = keyStartAt(slab, this.foundUnit);
+    return slab.bytes.latin1Slice(start, start + keyBytesAt(slab, this.foundUnit));
   }
 
   /** Returns four bytes of the key from `position` as a big-endian word, padded with zeros. */
   keyWordOf(id: number, position: number): number {
     const slab = this.slabOf(id);
-    const start = this.foundUnit * UNIT + HEADER_BYTES;
-    const end = start + (slab.words[this.foundUnit * 2 + KEY_BYTES] as number);
+    const start = keyStartAt(slab, this.foundUnit);
+    const end = start + keyBytesAt(slab, this.foundUnit);
     let word = 0;
     for (let at = start + position; at < start + position + 4; at += 1) {
       word = (word << 8) | (at < end ? (slab.bytes[at] as number) : 0);
@@ -303,26 +293,24 @@ export class RecordHeap extends RecordSpace {
   }
 
   keyBytesOf(id: number): number {
-    const slab = this.slabOf(id);
-    return slab.words[this.foundUnit * 2 + KEY_BYTES] as number;
+    return keyBytesAt(this.slabOf(id), this.foundUnit);
   }
 
   /** It never reads the disk. */
   valueBytesOf(id: number): number {
-    if (this.isCold(id)) return this.#coldLength();
-    const slab = this.slabOf(id);
-    return slab.words[this.foundUnit * 2 + VALUE_BYTES] as number;
+    const bytes = this.#storedBytesOf(id);
+    return bytes === STUB && this.isCold(id) ? this.#coldLength() : bytes;
   }
 
-  hashOf(id: number): number {
-    const slab = this.slabOf(id);
-    return slab.words[this.foundUnit * 2 + HASH] as number;
+  /** Returns `STUB` for any cold value, and is faster than `isCold`. It looks the record up. */
+  #storedBytesOf(id: number): number {
+    if (id !== this.foundId) this.lookUp(id);
+    return this.foundSlab >= COLD ? STUB : valueBytesAt(this.slabs[this.foundSlab] as Slab, this.foundUnit);
   }
 
   modifyRevisionOf(id: number): number {
     if (this.#isColdPage(id)) return this.#findCold(id, 0, 0).view.getFloat64(this.#start - REVISION_BYTES);
-    const slab = this.slabOf(id);
-    return slab.numbers[this.foundUnit + MODIFY_REVISION] as number;
+    return numberAt(this.slabOf(id), this.foundUnit, MODIFY_REVISION);
   }
 
   /** Whether the record has not changed after this revision. For a cold page, that rarely takes a read. */
@@ -337,56 +325,69 @@ export class RecordHeap extends RecordSpace {
   }
 
   versionOf(id: number): number {
-    const slab = this.slabOf(id);
-    return slab.numbers[this.foundUnit + VERSION] as number;
+    return numberAt(this.slabOf(id), this.foundUnit, VERSION);
   }
 
   createSequenceOf(id: number): number {
-    const slab = this.slabOf(id);
-    return slab.numbers[this.foundUnit + CREATE_SEQUENCE] as number;
+    return numberAt(this.slabOf(id), this.foundUnit, CREATE_SEQUENCE);
   }
 
   expiresAtMsOf(id: number): number {
-    const slab = this.slabOf(id);
-    return slab.numbers[this.foundUnit + EXPIRES_AT] as number;
+    return expiryAt(this.slabOf(id), this.foundUnit);
+  }
+
+  /** Like `setDuePosition`, this may move records. */
+  setExpiresAtMs(id: number, expiresAtMs: number): void {
+    const isTimed = expiresAtMs !== 0 || this.duePositionOf(id) >= 0;
+    const slab = this.#withTiming(id, isTimed ? TIMED : 0);
+    if (isTimed) setExpiryAt(slab, this.foundUnit, expiresAtMs);
   }
 
   /** Returns the record's position in the expiry heap, or −1 if it is not there. */
   duePositionOf(id: number): number {
-    const slab = this.slabOf(id);
-    return ((slab.words[this.foundUnit * 2 + TYPE_AND_DUE] as number) & DUE_MASK) - 1;
+    return duePositionAt(this.slabOf(id), this.foundUnit);
   }
 
   setDuePosition(id: number, position: number): void {
+    setDuePositionAt(this.#withTiming(id, TIMED), this.foundUnit, position);
+  }
+
+  /** Like `slabOf`, after setting the trait `TIMED` to `timing`. It never reads the disk. */
+  #withTiming(id: number, timing: number): Slab {
     const slab = this.slabOf(id);
-    const word = this.foundUnit * 2 + TYPE_AND_DUE;
-    slab.words[word] = ((slab.words[word] as number) & ~DUE_MASK) | (position + 1);
+    if ((traitsAt(slab, this.foundUnit) & TIMED) !== timing) this.#toggleTiming(id, slab);
+    return this.slabOf(id);
+  }
+
+  #toggleTiming(id: number, slab: Slab): void {
+    const unit = this.foundUnit;
+    const traits = traitsAt(slab, unit) ^ TIMED;
+    const valueBytes = valueBytesAt(slab, unit);
+    if (isLong(slab, unit)) {
+      this.reshape(slab, traits, valueBytes);
+      setExpiryAt(slab, unit, 0);
+      setDuePositionAt(slab, unit, -1);
+    } else {
+      const units = unitsFor(keyBytesAt(slab, unit) + Math.abs(valueBytes), traits);
+      this.resize(id, slab, units, valueBytes, traits);
+      this.moveSome(units);
+    }
   }
 
   typeOf(id: number): StoredType {
-    const slab = this.slabOf(id);
-    return STORED_TYPES[
-      (slab.words[this.foundUnit * 2 + TYPE_AND_DUE] as number) >>> TYPE_SHIFT
-    ] as StoredType;
+    return STORED_TYPES[typeAt(this.slabOf(id), this.foundUnit)] as StoredType;
   }
 
   /** Sets the type, which is `string` in a new record. */
   setType(id: number, type: StoredType): void {
-    const slab = this.slabOf(id);
-    const word = this.foundUnit * 2 + TYPE_AND_DUE;
-    slab.words[word] = ((slab.words[word] as number) & DUE_MASK) | (STORED_TYPES.indexOf(type) << TYPE_SHIFT);
-  }
-
-  setExpiresAtMs(id: number, expiresAtMs: number): void {
-    const slab = this.slabOf(id);
-    slab.numbers[this.foundUnit + EXPIRES_AT] = expiresAtMs;
+    setTypeAt(this.slabOf(id), this.foundUnit, STORED_TYPES.indexOf(type));
   }
 
   /** Records a change to the record. */
   touch(id: number, revision: number): void {
-    const slab = this.#isColdPage(id) ? this.#thaw(id) : this.slabOf(id);
-    slab.numbers[this.foundUnit + MODIFY_REVISION] = revision;
-    slab.numbers[this.foundUnit + VERSION] = (slab.numbers[this.foundUnit + VERSION] as number) + 1;
+    const slab = this.#isColdPage(id) ? this.#thaw(id) : (this.slabs[this.foundSlab] as Slab);
+    setNumberAt(slab, this.foundUnit, MODIFY_REVISION, revision);
+    raiseVersionAt(slab, this.foundUnit);
   }
 
   /** Returns false if the ID has been freed or reused for another record. */
@@ -395,8 +396,8 @@ export class RecordHeap extends RecordSpace {
     if (this.foundSlab === NONE || this.foundSlab >= COLD) return false;
     const slab = this.slabOf(id);
     return (
-      slab.numbers[this.foundUnit + CREATE_SEQUENCE] === createSequence &&
-      slab.numbers[this.foundUnit + MODIFY_REVISION] === modifyRevision
+      numberAt(slab, this.foundUnit, CREATE_SEQUENCE) === createSequence &&
+      numberAt(slab, this.foundUnit, MODIFY_REVISION) === modifyRevision
     );
   }
 
@@ -406,8 +407,8 @@ export class RecordHeap extends RecordSpace {
    */
   compareKey(id: number, key: string): number {
     const slab = this.slabOf(id);
-    const start = this.foundUnit * UNIT + HEADER_BYTES;
-    const length = slab.words[this.foundUnit * 2 + KEY_BYTES] as number;
+    const start = keyStartAt(slab, this.foundUnit);
+    const length = keyBytesAt(slab, this.foundUnit);
     const end = Math.min(length, key.length);
     for (let index = 0; index < end; index += 1) {
       const difference = (slab.bytes[start + index] as number) - key.charCodeAt(index);
@@ -419,14 +420,14 @@ export class RecordHeap extends RecordSpace {
   /** Like `compareKey`, but compares with the key of another record. */
   compareKeys(id: number, otherId: number): number {
     const other = this.slabOf(otherId);
-    const otherUnit = this.foundUnit;
-    const otherLength = other.words[otherUnit * 2 + KEY_BYTES] as number;
-    const { bytes, words } = this.slabOf(id);
-    const length = words[this.foundUnit * 2 + KEY_BYTES] as number;
-    const end = HEADER_BYTES + Math.min(length, otherLength);
-    for (let at = HEADER_BYTES; at < end; at += 1) {
-      const difference =
-        (bytes[this.foundUnit * UNIT + at] as number) - (other.bytes[otherUnit * UNIT + at] as number);
+    const otherStart = keyStartAt(other, this.foundUnit);
+    const otherLength = keyBytesAt(other, this.foundUnit);
+    const slab = this.slabOf(id);
+    const start = keyStartAt(slab, this.foundUnit);
+    const length = keyBytesAt(slab, this.foundUnit);
+    const end = Math.min(length, otherLength);
+    for (let at = 0; at < end; at += 1) {
+      const difference = (slab.bytes[start + at] as number) - (other.bytes[otherStart + at] as number);
       if (difference !== 0) return difference;
     }
     return length - otherLength;
@@ -434,9 +435,10 @@ export class RecordHeap extends RecordSpace {
 
   /** `key` holds the `keyWords` of a key of this length. */
   hasKey(id: number, key: Int32Array, length: number): boolean {
-    const { words } = this.slabOf(id);
-    if (words[this.foundUnit * 2 + KEY_BYTES] !== length) return false;
-    const start = (this.foundUnit + HEADER_UNITS) * 2;
+    const slab = this.slabOf(id);
+    if (keyBytesAt(slab, this.foundUnit) !== length) return false;
+    const { words } = slab;
+    const start = keyStartAt(slab, this.foundUnit) >>> 2;
     const whole = length >>> 2;
     for (let index = 0; index < whole; index += 1) if (words[start + index] !== key[index]) return false;
     const mask = TAIL_MASKS[length & 3] as number;
@@ -444,49 +446,53 @@ export class RecordHeap extends RecordSpace {
   }
 
   setValue(id: number, value: string): void {
+    if (this.#storedBytesOf(id) !== value.length) this.#setLength(id, value.length);
+    const slab = this.slabOf(id);
+    if (slab.isCooling) this.#markUsed(slab);
+    slab.bytes.latin1Write(value, valueStartAt(slab, this.foundUnit), value.length);
+  }
+
+  /** Gives the record an undefined value of this length, in memory. The old value of a key is not read. */
+  #setLength(id: number, bytes: number): void {
     this.#beforeChange();
-    if (this.isCold(id) && this.foundSlab < COLD) {
-      this.#runs().release(this.place, this.position);
-      this.setValueBytes(this.slabOf(id), STUB_BYTES);
+    if (this.#storedBytesOf(id) === STUB && this.isCold(id)) {
+      if (this.foundSlab >= COLD) this.#thaw(id);
+      else this.#runs().release(this.place, this.position);
     }
-    const slab = this.#writable(id);
-    const keyBytes = slab.words[this.foundUnit * 2 + KEY_BYTES] as number;
-    const units = unitsFor(keyBytes + value.length);
-    const room = slab.words[this.foundUnit * 2 + UNITS] as number;
-    const fits = units <= room && (room - units) * GAPS_SHARE <= room;
-    const target = fits ? slab : this.resize(id, slab, units, keyBytes);
-    const unit = this.foundUnit;
-    this.setValueBytes(target, value.length);
-    target.bytes.latin1Write(value, unit * UNIT + HEADER_BYTES + keyBytes, value.length);
-    if (!fits) this.moveSome(units);
+    const slab = this.slabs[this.foundSlab] as Slab;
+    const traits = traitsAt(slab, this.foundUnit);
+    const units = unitsFor(keyBytesAt(slab, this.foundUnit) + bytes, traits);
+    const room = unitsAt(slab, this.foundUnit);
+    if (units <= room && (room - units) * GAPS_SHARE <= room) return this.reshape(slab, traits, bytes);
+    this.reshape(this.resize(id, slab, units, 0), traits, bytes);
+    this.moveSome(units);
   }
 
   /** Appends to the value. If the record has to move, it gets room for later appends. */
   append(id: number, tail: string): void {
     const slab = this.#writable(id);
-    const keyBytes = slab.words[this.foundUnit * 2 + KEY_BYTES] as number;
-    const valueBytes = slab.words[this.foundUnit * 2 + VALUE_BYTES] as number;
-    const units = unitsFor(keyBytes + valueBytes + tail.length);
-    const fits = units <= (slab.words[this.foundUnit * 2 + UNITS] as number);
-    const room = units + Math.floor((units - HEADER_UNITS) / ROOM_SHARE);
-    const target = fits ? slab : this.resize(id, slab, room, keyBytes + valueBytes);
-    const unit = this.foundUnit;
+    const keyBytes = keyBytesAt(slab, this.foundUnit);
+    const valueBytes = valueBytesAt(slab, this.foundUnit);
+    const units = unitsFor(keyBytes + valueBytes + tail.length, traitsAt(slab, this.foundUnit));
+    const fits = units <= unitsAt(slab, this.foundUnit);
+    const room = units + Math.floor((keyBytes + valueBytes + tail.length) / UNIT / ROOM_SHARE);
+    const target = fits ? slab : this.resize(id, slab, room, valueBytes);
     this.setValueBytes(target, valueBytes + tail.length);
-    target.bytes.latin1Write(tail, unit * UNIT + HEADER_BYTES + keyBytes + valueBytes, tail.length);
+    target.bytes.latin1Write(tail, valueStartAt(target, this.foundUnit) + valueBytes, tail.length);
     if (!fits) this.moveSome(room);
   }
 
   /** Replaces `removed` bytes of the value, starting at `position`, with `inserted`. */
   splice(id: number, position: number, removed: number, inserted: string): void {
     let slab = this.#writable(id);
-    const keyBytes = slab.words[this.foundUnit * 2 + KEY_BYTES] as number;
-    const valueBytes = slab.words[this.foundUnit * 2 + VALUE_BYTES] as number;
+    const keyBytes = keyBytesAt(slab, this.foundUnit);
+    const valueBytes = valueBytesAt(slab, this.foundUnit);
     const bytes = valueBytes - removed + inserted.length;
-    const units = unitsFor(keyBytes + bytes);
-    const room = slab.words[this.foundUnit * 2 + UNITS] as number;
+    const units = unitsFor(keyBytes + bytes, traitsAt(slab, this.foundUnit));
+    const room = unitsAt(slab, this.foundUnit);
     const grown = withRoom(units);
-    if (units > room) slab = this.resize(id, slab, grown, keyBytes + valueBytes);
-    const start = this.foundUnit * UNIT + HEADER_BYTES + keyBytes;
+    if (units > room) slab = this.resize(id, slab, grown, valueBytes);
+    const start = valueStartAt(slab, this.foundUnit);
     if (removed !== inserted.length && position + removed < valueBytes) {
       slab.bytes.copyWithin(
         start + position + inserted.length,
@@ -497,7 +503,7 @@ export class RecordHeap extends RecordSpace {
     if (inserted !== '') slab.bytes.latin1Write(inserted, start + position, inserted.length);
     this.setValueBytes(slab, bytes);
     const isRoomy = removed > inserted.length && grown * SHRUNK_SHARE < room;
-    if (isRoomy) this.resize(id, slab, grown, keyBytes + bytes);
+    if (isRoomy) this.resize(id, slab, grown, bytes);
     if (isRoomy || units > room) this.moveSome(grown);
   }
 
@@ -532,28 +538,26 @@ export class RecordHeap extends RecordSpace {
 
   /** Returns the buffer that holds the value, and sets `#start` and `#length`. */
   #find(id: number, from: number, to: number): Slab {
-    if (this.isCold(id)) return this.#findCold(id, from, to);
+    this.#length = this.#storedBytesOf(id);
+    if (this.#length === STUB && this.isCold(id)) return this.#findCold(id, from, to);
     const slab = this.slabs[this.foundSlab] as Slab;
     if (slab.isCooling) this.#markUsed(slab);
     this.#start = valueStartAt(slab, this.foundUnit);
-    this.#length = slab.words[this.foundUnit * 2 + VALUE_BYTES] as number;
     return slab;
   }
 
   /** Copies a record under a new id, which is in no index. The copy shares a cold value. */
   copy(id: number): number {
-    this.#beforeChange();
+    const copied = this.#takeId();
     if (this.isCold(id)) this.#runs().hold(this.place, this.position);
-    const copied = this.addresses.take();
-    this.#count += 1;
     if (this.foundSlab >= COLD) {
       this.addresses.set(copied, this.place, this.position);
       return copied;
     }
     const slab = this.slabOf(id);
     const from = this.foundUnit;
-    const units = slab.words[from * 2 + UNITS] as number;
-    this.fill(this.reserve(copied, units), slab, from, units * UNIT);
+    const units = unitsAt(slab, from);
+    this.fill(this.reserve(copied, units), units, slab, from);
     this.moveSome(units);
     return copied;
   }
@@ -570,7 +574,7 @@ export class RecordHeap extends RecordSpace {
     }
     if (this.foundSlab === NONE) return false;
     const slab = this.slabs[this.foundSlab] as Slab;
-    if (slab.words[this.foundUnit * 2 + VALUE_BYTES] !== STUB) return false;
+    if (valueBytesAt(slab, this.foundUnit) !== STUB) return false;
     this.place = slab.view.getInt32(valueStartAt(slab, this.foundUnit));
     this.position = slab.view.getInt32(valueStartAt(slab, this.foundUnit) + STUB_BYTES / 2);
     return true;
@@ -578,7 +582,7 @@ export class RecordHeap extends RecordSpace {
 
   /** The record must be in memory. */
   isPage(id: number): boolean {
-    return this.createSequenceOf(id) === PAGE_SEQUENCE;
+    return (traitsAt(this.slabOf(id), this.foundUnit) & PAGE) !== 0;
   }
 
   /** The record must be in memory. */
@@ -619,7 +623,7 @@ export class RecordHeap extends RecordSpace {
   *leavingIds(slab: Slab): Generator<number> {
     for (let unit = 0; slab.isLeaving && unit < slab.end;) {
       const id = idAt(slab, unit);
-      unit += slab.words[unit * 2 + UNITS] as number;
+      unit += unitsAt(slab, unit);
       yield id;
     }
   }
@@ -629,10 +633,10 @@ export class RecordHeap extends RecordSpace {
     const canBeCold = this.canBeCold(id);
     const slab = this.slabOf(id);
     const [number, from] = [this.foundSlab, this.foundUnit];
-    if (canBeCold && ((slab.words[from * 2 + ID] as number) & USED) === 0) return false;
+    if (canBeCold && !isUsed(slab, from)) return false;
     const units = unitsNeeded(slab, from);
     const target = canBeCold ? this.reserve(id, units) : this.reserveSettled(id, units);
-    this.fill(target, slab, from, units * UNIT);
+    this.fill(target, units, slab, from);
     this.release(number, from);
     return true;
   }
@@ -656,11 +660,11 @@ export class RecordHeap extends RecordSpace {
     } else {
       let slab = this.slabOf(id);
       if (!wasCold) {
-        const keyBytes = slab.words[from * 2 + KEY_BYTES] as number;
         const source = slab;
-        this.setValueBytes(source, STUB);
-        slab = this.reserveSettled(id, unitsFor(keyBytes + STUB_BYTES));
-        this.fill(slab, source, from, HEADER_BYTES + keyBytes);
+        const units = unitsFor(keyBytesAt(source, from) + STUB_BYTES, traitsAt(source, from));
+        slab = this.reserveSettled(id, units);
+        this.fill(slab, units, source, from, 0);
+        this.setValueBytes(slab, STUB);
       }
       slab.view.setInt32(valueStartAt(slab, this.foundUnit), place);
       slab.view.setInt32(valueStartAt(slab, this.foundUnit) + STUB_BYTES / 2, position);
@@ -696,7 +700,7 @@ export class RecordHeap extends RecordSpace {
   }
 
   #markUsed(slab: Slab): void {
-    if (!this.isScanning) slab.words[this.foundUnit * 2 + ID] = this.foundId | USED;
+    if (!this.isScanning) markUsed(slab, this.foundUnit);
   }
 
   #beforeChange(): void {
@@ -722,12 +726,11 @@ export class RecordHeap extends RecordSpace {
     this.#runs().release(this.place, this.position);
     let slab: Slab;
     if (this.foundSlab >= COLD) {
-      const revision = source.view.getFloat64(start - REVISION_BYTES);
-      slab = this.reserve(id, unitsFor(length));
-      this.#writeHeader(slab, 0, length, 0, revision, revision, 1, 0, PAGE_SEQUENCE);
+      slab = this.#placePage(id, length, source.view.getFloat64(start - REVISION_BYTES));
     } else {
-      const keyBytes = this.keyBytesOf(id);
-      slab = this.resize(id, this.slabOf(id), unitsFor(keyBytes + length), keyBytes);
+      const stub = this.slabOf(id);
+      const units = unitsFor(keyBytesAt(stub, this.foundUnit) + length, traitsAt(stub, this.foundUnit));
+      slab = this.resize(id, stub, units, 0);
       this.setValueBytes(slab, length);
     }
     slab.bytes.set(source.range(start, length), valueStartAt(slab, this.foundUnit));
@@ -737,6 +740,6 @@ export class RecordHeap extends RecordSpace {
 
 /** Adds about an eighth, rounding to one of eight sizes per power of two so that gaps can be reused. */
 function withRoom(units: number): number {
-  const shift = 28 - Math.clz32(units);
+  const shift = Math.max(0, 28 - Math.clz32(units));
   return (((units + (units >>> 4)) >>> shift) + 1) << shift;
 }

@@ -15,17 +15,18 @@ import { COLD } from './cold/run.ts';
 import { RecentGaps } from './recent-gaps.ts';
 import { RecordAddresses } from './record-addresses.ts';
 import {
-  HEADER_BYTES,
-  HEADER_UNITS,
-  ID,
+  copyRecord,
   idAt,
+  keyBytesAt,
+  roomFor,
   roomOf,
-  Slab,
-  UNIT,
-  UNITS,
-  unitsNeeded,
-  VALUE_BYTES,
-} from './slab.ts';
+  setIdAt,
+  setShape,
+  traitsAt,
+  unitsAt,
+  valueBytesAt,
+} from './record-layout.ts';
+import { Slab, UNIT } from './slab.ts';
 
 /**
  * In a small store, a slab is an eighth of the heap, within these bounds. The upper bound is 1.5 MiB, the
@@ -75,6 +76,8 @@ const MOVED_PER_CHANGE = WASTE_SHARE;
  * leave no gaps.
  */
 const MOVED_UNITS_MAX = 65_536;
+/** Visiting a record or a gap takes as long as moving this many units. */
+const VISITED_UNITS = 8;
 
 export const NONE = -1;
 
@@ -188,7 +191,7 @@ export class RecordSpace {
     this.foundUnit = this.addresses.unit;
   }
 
-  /** Allocates space for a record and stores its new address. Also sets `foundUnit`. */
+  /** Allocates space for a record and stores its new address. Also sets `foundUnit`. The caller lays it out. */
   protected reserve(id: number, units: number): Slab {
     let number = this.#newest;
     let slab = this.slabs[number];
@@ -228,8 +231,7 @@ export class RecordSpace {
     const slab = this.slabs[number] as Slab;
     slab.live += units;
     this.live += units;
-    slab.words[unit * 2 + ID] = id;
-    slab.words[unit * 2 + UNITS] = units;
+    setIdAt(slab, unit, id);
     this.addresses.set(id, number, unit);
     this.foundId = id;
     this.foundSlab = number;
@@ -237,37 +239,53 @@ export class RecordSpace {
     return slab;
   }
 
-  /** Moves a record's header and `contentBytes` to a new allocation of `units`. Also sets `foundUnit`. */
-  protected resize(id: number, slab: Slab, units: number, contentBytes: number): Slab {
+  /**
+   * Moves the record at `foundUnit` to a new allocation of `units`, with the first `valueBytes` of its value.
+   * Also sets `foundUnit`.
+   */
+  protected resize(
+    id: number,
+    slab: Slab,
+    units: number,
+    valueBytes: number,
+    traits = traitsAt(slab, this.foundUnit),
+  ): Slab {
     const from = this.foundUnit;
     const number = this.addresses.slabOf(id);
-    const unitsBefore = slab.words[from * 2 + UNITS] as number;
     const target = this.reserveGap(id, units);
-    this.fill(target, slab, from, HEADER_BYTES + contentBytes);
-    this.gaps.add(unitsBefore, { slab: number, serial: slab.serial, unit: from });
+    this.fill(target, units, slab, from, valueBytes, traits);
+    this.gaps.add(unitsAt(slab, from), { slab: number, serial: slab.serial, unit: from });
     this.release(number, from);
     return target;
   }
 
-  /**
-   * Copies the first bytes of a record into the latest allocation, preserving that allocation's id and size.
-   */
-  protected fill(target: Slab, source: Slab, from: number, bytes: number): void {
-    const word = this.foundUnit * 2;
-    const id = target.words[word + ID] as number;
-    const units = target.words[word + UNITS] as number;
-    target.bytes.set(source.range(from * UNIT, bytes), this.foundUnit * UNIT);
-    target.words[word + ID] = id;
-    target.words[word + UNITS] = units;
+  /** Copies a record into the latest allocation, which has `units`. See `copyRecord`. */
+  protected fill(
+    target: Slab,
+    units: number,
+    source: Slab,
+    from: number,
+    valueBytes = valueBytesAt(source, from),
+    traits = traitsAt(source, from),
+  ): void {
+    copyRecord(source, from, target, this.foundUnit, traits, units, valueBytes);
     this.#addRoom(target, roomOf(target, this.foundUnit));
   }
 
   /** Sets the value length of the record at `foundUnit`. */
   protected setValueBytes(slab: Slab, bytes: number): void {
-    if (slab.words[this.foundUnit * 2 + VALUE_BYTES] === bytes) return;
-    const before = roomOf(slab, this.foundUnit);
-    slab.words[this.foundUnit * 2 + VALUE_BYTES] = bytes;
-    this.#addRoom(slab, roomOf(slab, this.foundUnit) - before);
+    if (valueBytesAt(slab, this.foundUnit) !== bytes)
+      this.reshape(slab, traitsAt(slab, this.foundUnit), bytes);
+  }
+
+  /** Changes the record at `foundUnit` in a way that leaves its key where it is. */
+  protected reshape(slab: Slab, traits: number, valueBytes: number): void {
+    const unit = this.foundUnit;
+    const units = unitsAt(slab, unit);
+    const keyBytes = keyBytesAt(slab, unit);
+    const before = roomOf(slab, unit);
+    setShape(slab, unit, traits, units, keyBytes, valueBytes);
+    this.#addRoom(slab, roomFor(units, keyBytes, valueBytes, traits) - before);
   }
 
   #addRoom(slab: Slab, units: number): void {
@@ -316,7 +334,7 @@ export class RecordSpace {
   /** Releases the space of the record that started at this unit of a slab. */
   protected release(number: number, unit: number): void {
     const slab = this.slabs[number] as Slab;
-    const units = slab.words[unit * 2 + UNITS] as number;
+    const units = unitsAt(slab, unit);
     this.#addRoom(slab, 0 - roomOf(slab, unit));
     slab.live -= units;
     this.live -= units;
@@ -347,13 +365,13 @@ export class RecordSpace {
       );
       const from = this.#emptiedTo;
       const id = idAt(slab, from);
-      const units = slab.words[from * 2 + UNITS] as number;
+      const units = unitsAt(slab, from);
       this.#emptiedTo += units;
-      left -= HEADER_UNITS;
+      left -= VISITED_UNITS;
       if (this.addresses.slabOf(id) !== number || this.addresses.unit !== from) continue;
       left -= units;
-      const target = this.reserve(id, this.#trims ? units - roomOf(slab, from) : units);
-      this.fill(target, slab, from, unitsNeeded(slab, from) * UNIT);
+      const kept = this.#trims ? units - roomOf(slab, from) : units;
+      this.fill(this.reserve(id, kept), kept, slab, from);
       this.release(number, from);
     }
   }

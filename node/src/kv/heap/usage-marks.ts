@@ -1,6 +1,6 @@
 /**
- * Records how recently or how often each key was used, for the LRU and LFU eviction policies. A record's
- * header is full, so the 32-bit marks are kept beside the heap, indexed by id.
+ * Records how recently or how often each key was used, for the LRU and LFU eviction policies. Other
+ * databases do not need the 32-bit marks, so they are kept beside the heap, indexed by id.
  *
  * Replicas see different reads, so marks are not part of the state, and no logged command may depend on them.
  */

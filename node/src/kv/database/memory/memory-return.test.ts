@@ -35,6 +35,8 @@ function assertMemoryFollowsSize(stages: string): void {
     const memory = () => (gc(), gc(), process.memoryUsage().arrayBuffers);
     const store = new Store();
     const run = (name, ...args) => store.executor.execute(commandByName(name).code, args, { nowMs: 1, random: 0 });
+    // The data size includes an expiry time for every key.
+    const set = (key, bytes) => run('SET', key, 'x'.repeat(bytes), 'EX', '1000');
     // The list of recent deletions is not data. Once it is full, it must not grow any more.
     for (let count = 0; count < 251_000; count += 1) run('SET', 'key', ''), run('DEL', 'key');
     while (store.reclaimer.reclaim());
@@ -65,7 +67,7 @@ for (const [order, valueBytes, list] of [
     THOROUGH_ONLY,
     () => {
       assertMemoryFollowsSize(`
-      const fill = () => keys.forEach((key) => run('SET', key, 'x'.repeat(${valueBytes})));
+      const fill = () => keys.forEach((key) => set(key, ${valueBytes}));
       fill();
       for (const [index, key] of ${list}.slice(0, 120_001).entries()) {
         run('DEL', key);
@@ -81,7 +83,7 @@ test('memory stays within a tenth of the size after a large collection is delete
   assertMemoryFollowsSize(`
     for (const [index, key] of keys.entries()) {
       run('HSET', 'hash', key, 'x'.repeat(500));
-      if (index % 10 === 0) run('SET', key, 'x'.repeat(100));
+      if (index % 10 === 0) set(key, 100);
     }
     run('DEL', 'hash');
     note();`);
