@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { ErrorReply, OK } from '../../../lib/redis/reply.ts';
 import { setSafeQuota } from '../state/safe-quota.ts';
 import { Caller } from '../testing/caller.ts';
+import { INTERNAL } from '../wrappers/internal-codes.ts';
 
 const SAFE_BYTES = 1_000_000;
 const VOLUME_BYTES = 10_000_000;
@@ -82,4 +83,36 @@ test('a cache beside a backlog exceeds its limit by no more than it has grown', 
   const limitBytes = quota.cacheLimitBytes(1);
   for (let number = 0; number < 50; number += 1) caller.words('SET', `k${number}`, 'v'.repeat(10_000));
   assert.equal(quota.cacheLimitBytes(1), limitBytes);
+});
+
+const configure = ({ store }: Caller, pairs: string) =>
+  store.executor.execute(INTERNAL.settings, ['set', ...pairs.split(' ')], { nowMs: 0, random: 0 });
+
+function storeWithBacklog(): Caller {
+  const caller = storeWith();
+  for (let number = 0; number < 500; number += 1) caller.words('SET', `job${number}`, 'j'.repeat(10_000));
+  return caller;
+}
+
+test('a policy is refused if it would evict a backlog that no quota limits', () => {
+  const caller = storeWithBacklog();
+  for (const name of ['maxmemory-policy', 'db0-maxmemory-policy']) {
+    const reply = configure(caller, `${name} allkeys-random`);
+    assert(reply instanceof ErrorReply);
+    assert.match(reply.message, new RegExp(`'${name}'.* must fit in memory`));
+  }
+  assert.equal(configure(caller, 'db1-maxmemory-policy allkeys-random'), OK);
+  assert.equal(caller.call('SET more v'), OK);
+  assert.equal(caller.store.evictor.isDue, false);
+});
+
+test('a database that evicts may exceed the memory up to the quota that was set for it', () => {
+  for (const name of ['maxmemory', 'db0-maxmemory']) {
+    const caller = storeWithBacklog();
+    assert.equal(configure(caller, `${name} 6000000 maxmemory-policy allkeys-random`), OK);
+    const { evictor, quota } = caller.store;
+    for (let number = 0; !evictor.isDue; number += 1) caller.words('SET', `new${number}`, 'n'.repeat(10_000));
+    assertNear(quota.usedBytes, 6_000_000);
+    assert(configure(caller, `${name} 0`) instanceof ErrorReply);
+  }
 });

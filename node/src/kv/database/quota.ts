@@ -87,11 +87,16 @@ export class Quota {
     );
   }
 
-  /** A database that evicts counts with all its data, so that a cache stays in memory. */
+  /** A database that evicts counts with all its data, so that a cache stays in memory, unless a quota sets its size. */
   #residentBytes(): number {
+    const { definitions } = this.#state;
     let bytes = this.#owner.databases.residentBytes;
+    if (configuredQuotaBytes(this.#state) > 0) return bytes;
     for (const { storage } of this.#evictingDatabases())
-      if (evictionPolicyOf(this.#state.definitions, storage.index) !== 'noeviction')
+      if (
+        evictionPolicyOf(definitions, storage.index) !== 'noeviction' &&
+        databaseQuotaBytes(definitions, storage.index) === 0
+      )
         bytes += storage.usedBytes - residentBytesOf(storage.records);
     return bytes;
   }

@@ -22,6 +22,9 @@ export type SettingsMode = 'set' | 'force' | 'manage';
 type Changes = Map<string, string>;
 
 const MANAGED = 'it is managed by a PaxosCluster: change it there, or use paxosctl config set --force';
+/** In Redis, a policy evicts nothing below `maxmemory`, so nobody expects it to delete most of a backlog. */
+const EXCEEDS_MEMORY =
+  'a database that evicts without a quota must fit in memory, and the data is larger: also set maxmemory or the quota of that database';
 
 export const CONFIGURE: Command = storeCommand({
   syntax: 'kv.config.set SET (parameter value) ...',
@@ -111,13 +114,29 @@ function protectsKeys(name: string, value: string): boolean {
 function apply(store: StoreScope, changes: Changes, managed: readonly string[]): Reply {
   const refusal = refuseFewerDatabases(store, changes.get(DATABASES_SETTING));
   if (refusal !== undefined) return refusal;
-  const { definitions } = store.state;
-  for (const [name, value] of changes) {
-    if (value === UNSET) definitions.delete('setting', name);
-    else definitions.set('setting', name, value);
+  const { state, quota } = store;
+  const { definitions } = state;
+  const before: Changes = new Map(
+    changes.keys().map((name) => [name, definitions.get('setting', name) ?? UNSET]),
+  );
+  const { capacityBytes } = quota;
+  write(store, changes);
+  if (quota.capacityBytes < capacityBytes && quota.usedBytes > quota.capacityBytes) {
+    write(store, before);
+    return configSetFailed(
+      [...changes.keys()].find((name) => name.includes(QUOTA_SETTING)) ?? '',
+      EXCEEDS_MEMORY,
+    );
   }
   setManagedNames(definitions, managed);
   return OK;
+}
+
+function write({ state: { definitions } }: StoreScope, values: Changes): void {
+  for (const [name, value] of values) {
+    if (value === UNSET) definitions.delete('setting', name);
+    else definitions.set('setting', name, value);
+  }
 }
 
 /** No client could reach the keys of a database above the new number, or delete them. */
