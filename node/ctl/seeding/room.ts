@@ -3,6 +3,10 @@ import { statfsSync, statSync } from 'node:fs';
 import { refused } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { memoryBudget } from '../../lib/memory/budget.ts';
+import { quotaOfVolume } from '../../src/storage/cold/volume-quota.ts';
+
+/** A full primary exceeds its quota slightly, and a standby of the same size must be able to copy it. */
+const QUOTA_OVERSHOOT = 5 / 4;
 
 /** Throws `CommandFailure`. */
 export function requireMemory(dataBytes: number, memoryBytes: number): void {
@@ -16,15 +20,23 @@ export function requireMemory(dataBytes: number, memoryBytes: number): void {
 }
 
 /** The directories may share a file system. Throws `CommandFailure`. */
-export function requireDiskSpace(dataBytes: number, directories: readonly string[]): void {
+export function requireDiskSpace(
+  dataBytes: number,
+  directories: readonly string[],
+  memoryBytes: number,
+): void {
+  const fitsInMemory = dataBytes <= QUOTA_OVERSHOOT * memoryBudget({ memoryBytes }).dataBytes;
   for (const directory of directories) {
     const copies = directories.filter((other) => statSync(other).dev === statSync(directory).dev).length;
     const { bavail, bsize, blocks } = statfsSync(directory);
+    const freeBytes = bavail * bsize;
+    // Beyond the memory, a replica needs room for its values on disk as well as for snapshots and the log.
+    const roomBytes = fitsInMemory ? freeBytes / copies : QUOTA_OVERSHOOT * quotaOfVolume(freeBytes / copies);
     // Some file systems do not report their size.
-    if (blocks === 0 || copies * dataBytes <= bavail * bsize) continue;
+    if (blocks === 0 || dataBytes <= roomBytes) continue;
     throw refused(
-      `the data does not fit on the disk: it needs about ${bytesText(copies * dataBytes)}, and ${directory} ` +
-        `has ${bytesText(bavail * bsize)} free`,
+      `the data does not fit on the disk: it has about ${bytesText(dataBytes)}, and ${directory} has ` +
+        `${bytesText(freeBytes)} free, with which a new replica can hold ${bytesText(Math.floor(roomBytes))}`,
       'give the replicas of the standby as much disk space as those of the primary',
     );
   }

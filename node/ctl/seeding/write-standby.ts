@@ -57,9 +57,9 @@ export interface Seeded extends Pick<SeedTarget, 'shard'> {
  */
 export async function writeStandby(source: SeedSource, target: SeedTarget): Promise<Seeded> {
   const { name, estimatedBytes, completeThroughMs, clockMs, peerEndpoints } = source;
-  const { cluster, shard, directories, members, progress, signal } = target;
+  const { cluster, shard, directories, members, memoryBytes, progress, signal } = target;
   for (const directory of directories) beginRestore(directory);
-  requireDiskSpace(estimatedBytes, directories);
+  requireDiskSpace(estimatedBytes, directories, memoryBytes);
   const rewriter = new SnapshotRewriter((header) => {
     const configuration = standbyConfiguration(header, members);
     const seed = { cluster, configuration, peerEndpoints, completeThroughMs, clockMs };
