@@ -120,6 +120,7 @@ export const LONG_STAGES: readonly Stage[] = [
     name: 'backlog',
     commands: [
       `${FULL_BACKLOG} PAXOSKV_TEST_SIDEKIQ_MIB=5120 PAXOSKV_TEST_BULLMQ_JOBS=800000 ${long('memory/job-queues')}`,
+      `${FULL_BACKLOG} PAXOSKV_TEST_SIDEKIQ_MIB=5120 PAXOSKV_TEST_BULLMQ_JOBS=200000 ${long('memory/backlog-tools')}`,
     ],
     needs: ['cgroups', 'sidekiq'],
   },

@@ -1,16 +1,15 @@
 /**
  * Reads a backup as the items of an RDB file, without loading it as a whole. A backup has the elements of
- * large values after all records, so those records wait here, and each value is assembled when its elements
- * arrive.
+ * large values after all records of their database, so those values are assembled in a store that keeps most of
+ * them in temporary files.
  */
-import { Corruption } from '../../lib/errors.ts';
-import { elementPlaces, type ElementPlaces, placesValue } from '../../src/kv/pages/collection-value.ts';
-import { Pages } from '../../src/kv/pages/pages.ts';
-import { Sequence, type SequenceRoot } from '../../src/kv/pages/sequence.ts';
+import { tmpdir } from 'node:os';
+import { elementPlaces } from '../../src/kv/pages/collection-value.ts';
 import type { DatabaseHeader } from '../../src/kv/database/database-view.ts';
-import type { LocatedRecord } from '../../src/kv/heap/key-record.ts';
-import { RecordHeap } from '../../src/kv/heap/record-heap.ts';
-import { keyItem, libraryItems, type StoredKey } from '../../src/kv/rdb-items.ts';
+import type { OpenSequence } from '../../src/kv/dump/stored-value.ts';
+import { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
+import type { LocatedRecord, RecordImage } from '../../src/kv/heap/key-record.ts';
+import { itemsOfDatabase, keyItem, libraryItems, type StoredKey } from '../../src/kv/rdb-items.ts';
 import type { DefinitionImage } from '../../src/kv/state/definitions.ts';
 import { FIRST_INDEX_SEQUENCE, StoreRestorer } from '../../src/kv/store-restorer.ts';
 import { Store } from '../../src/kv/store.ts';
@@ -21,6 +20,7 @@ import type { SnapshotHeader } from '../../src/storage/snapshot/format/header.ts
 import { KIND_RECORDS } from '../../src/storage/snapshot/format/records-section.ts';
 import { readSection, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { KIND_DEFINITIONS } from '../../src/storage/snapshot/format/texts-sections.ts';
+import { scratchTier } from '../offline/scratch-tier.ts';
 import type { IndexCollector } from './index-collector.ts';
 
 const EXPORTED_KINDS: ReadonlySet<number> = new Set([
@@ -30,62 +30,60 @@ const EXPORTED_KINDS: ReadonlySet<number> = new Set([
   KIND_DEFINITIONS,
 ]);
 
-/** Values share a temporary heap until it holds this much. The garbage collector then frees it as a whole. */
-const HEAP_BYTES = 2 * 1024 * 1024;
+/** The values are written and read in order, so more memory would hardly make that faster. */
+const VALUE_MEMORY = { dataBytes: 32 * 1024 * 1024 };
 
-/** Yields the items in batches. Throws `Corruption`. */
+/** Yields the items in batches. A batch is valid until the next one is requested. Throws `Corruption`. */
 export async function* backupItems(
   bytes: AsyncIterable<Buffer> | Iterable<Buffer>,
   indexes: IndexCollector,
-): AsyncGenerator<FileItem[]> {
+): AsyncGenerator<Iterable<FileItem>> {
   const verifier = new SnapshotVerifier();
   let collector: ItemCollector | undefined;
   for await (const part of bytes) {
     verifier.push(part);
     for (let chunk = verifier.next(); chunk !== undefined; chunk = verifier.next()) {
       const header = verifier.header as SnapshotHeader;
-      collector ??= new ItemCollector(
-        header.applier.replication?.data.timeMs ?? header.applier.stampMs,
-        indexes,
-      );
+      collector ??= new ItemCollector(header, indexes);
+      if (chunk.kind === KIND_DATABASE) yield* collector.endDatabase();
       if (EXPORTED_KINDS.has(chunk.kind)) readSection(chunk, header, collector);
-      yield collector.items.splice(0);
     }
+    yield collector?.items.splice(0) ?? [];
   }
   verifier.finish();
-  collector?.endDatabase();
-  yield collector?.items ?? [];
+  yield* collector?.endDatabase() ?? [];
 }
 
+/** Its store holds the large values of the current database, in database 0. */
 class ItemCollector extends StoreRestorer {
+  /** The items that need no store. */
   readonly items: FileItem[] = [];
   readonly #atMs: number;
   readonly #indexes: IndexCollector;
   #database = 0;
-  /** The records of this database whose elements have not begun. */
-  readonly #waiting = new Map<string, StoredKey>();
-  #current:
-    | { readonly stored: StoredKey; readonly places: ElementPlaces; readonly sequences: Sequence[] }
-    | undefined;
-  #open = temporarySequences();
-  #heapBytes = 0;
 
-  constructor(atMs: number, indexes: IndexCollector) {
-    super(new Store());
-    this.#atMs = atMs;
+  constructor({ applier, store }: SnapshotHeader, indexes: IndexCollector) {
+    super(new Store(undefined, undefined, new ColdTier(scratchTier(tmpdir()).files, VALUE_MEMORY)));
+    this.store.state.restoreCounters(store.revision, store.createSequence);
+    this.#atMs = applier.replication?.data.timeMs ?? applier.stampMs;
     this.#indexes = indexes;
   }
 
   override beginDatabase({ index }: DatabaseHeader): void {
-    this.endDatabase();
     this.#database = index;
   }
 
-  endDatabase(): void {
-    for (const key of this.#waiting.keys()) this.#beginValue(key);
-    this.#endValue();
-    this.#indexes.add(this.#database, this.store.keyspace);
-    this.store.keyspace.clear();
+  *endDatabase(): Generator<Iterable<FileItem>> {
+    const { store } = this;
+    this.finish(store.databases.size);
+    this.#indexes.add(this.#database, store.keyspace);
+    yield this.items.splice(0);
+    const view = store.openView();
+    for (const database of view.databases) yield itemsOfDatabase(database, this.#database, this.#atMs);
+    view.close();
+    store.keyspace.clear();
+    // This closes the temporary files.
+    while (store.reclaimer.reclaim());
   }
 
   /** Of a search index, only the first sequence is loaded, which has its definition. */
@@ -102,10 +100,9 @@ class ItemCollector extends StoreRestorer {
       this.#add({ key, type, expiresAtMs, value: source.latin1Slice(valueStart, valueEnd) });
   }
 
-  override restoreRecord({ key, type, value, expiresAtMs }: StoredKey): void {
-    const stored = { key, type, value, expiresAtMs };
-    if (elementPlaces(value) === undefined) this.#add(stored);
-    else this.#waiting.set(key, stored);
+  override restoreRecord(image: RecordImage): void {
+    if (elementPlaces(image.value) === undefined) this.#add(image);
+    else super.restoreRecord(image);
   }
 
   override restoreDefinition(image: DefinitionImage): void {
@@ -114,47 +111,9 @@ class ItemCollector extends StoreRestorer {
     this.items.push(...libraryItems([image]));
   }
 
-  protected override extend(key: string, index: number, append: (restored: Sequence) => void): void {
-    if (this.#current?.stored.key !== key) this.#beginValue(key);
-    const sequence = this.#current?.sequences[index];
-    if (sequence === undefined) throw new Corruption('it has elements that belong to no collection');
-    append(sequence);
-  }
-
-  #beginValue(key: string): void {
-    this.#endValue();
-    const stored = this.#waiting.get(key);
-    if (stored === undefined) return;
-    this.#waiting.delete(key);
-    const places = elementPlaces(stored.value) as ElementPlaces;
-    this.#current = { stored, places, sequences: places.roots.map(() => this.#open()) };
-  }
-
-  #endValue(): void {
-    if (this.#current === undefined) return;
-    const { stored, places, sequences } = this.#current;
-    this.#current = undefined;
-    const roots = sequences.map(({ root }) => root);
-    if (this.isWithinElement || roots.some(({ length }, index) => length !== places.roots[index]?.length))
-      throw new Corruption('its elements do not match the lengths of its collections');
-    this.#add({ ...stored, value: placesValue({ ...places, roots }) });
-    this.#heapBytes += places.bytes;
-    if (this.#heapBytes < HEAP_BYTES) return;
-    this.#open = temporarySequences();
-    this.#heapBytes = 0;
-  }
-
   #add(stored: StoredKey): void {
     this.items.push(keyItem(this.#database, stored, this.#open, this.#atMs));
   }
-}
 
-/** Returns a function that creates or opens sequences in a new heap. */
-function temporarySequences(): (root?: SequenceRoot) => Sequence {
-  const pages = new Pages(
-    new RecordHeap(),
-    () => 0,
-    () => undefined,
-  );
-  return (root) => new Sequence(pages, () => undefined, root);
+  readonly #open: OpenSequence = (root) => this.store.storage.sequence(root);
 }

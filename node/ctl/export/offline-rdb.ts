@@ -1,5 +1,6 @@
 /** Encodes a backup or a moment of an archive as an RDB file. */
 import { createReadStream } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure } from '../../lib/cli/failure.ts';
 import { Corruption } from '../../lib/errors.ts';
@@ -12,6 +13,9 @@ import { readBackupHeader } from '../backup/backup-stream.ts';
 import { backupItems } from './backup-items.ts';
 import { type Batches, ownedItems, type Part } from './shard-parts.ts';
 import type { IndexCollector } from './index-collector.ts';
+
+/** The keys of one read form a batch, for which `restore-keys` needs a few round trips. */
+const READ_BYTES = 1024 * 1024;
 
 /**
  * `files` has the backup of each shard, in ascending order, or a single backup. All of them are verified
@@ -52,11 +56,25 @@ export async function stateOfBackup(file: string): Promise<Part['state']> {
   }
 }
 
-export async function* itemsOfBackup(file: string, indexes: IndexCollector): AsyncGenerator<FileItem[]> {
+export async function* itemsOfBackup(
+  file: string,
+  indexes: IndexCollector,
+): AsyncGenerator<Iterable<FileItem>> {
   try {
-    yield* backupItems(createReadStream(file), indexes);
+    yield* backupItems(partsOf(file), indexes);
   } catch (error) {
     throw explained(file, error);
+  }
+}
+
+/** Each part overwrites the previous one, because the garbage of a buffer for each would take much memory. */
+async function* partsOf(file: string): AsyncGenerator<Buffer> {
+  await using handle = await open(file);
+  const buffer = Buffer.allocUnsafe(READ_BYTES);
+  for (;;) {
+    const { bytesRead } = await handle.read(buffer);
+    if (bytesRead === 0) return;
+    yield buffer.subarray(0, bytesRead);
   }
 }
 

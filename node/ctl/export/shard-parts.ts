@@ -5,6 +5,7 @@ import { keySlot } from '../../lib/redis/key-slot.ts';
 import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
 import { givenSplit, type ShardState } from '../cluster/cluster-shards.ts';
 
+/** The items of a batch may become unreadable when the next batch is requested. */
 export type Batches = AsyncIterable<Iterable<FileItem>> | Iterable<Iterable<FileItem>>;
 
 /** The data of one shard, or of a cluster without shards. */

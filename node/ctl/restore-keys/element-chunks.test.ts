@@ -6,6 +6,7 @@ import { chunksOf } from './element-chunks.ts';
 const listOf = (elements: readonly string[]): SourceValue => ({
   type: 'list',
   length: elements.length,
+  from: (index: number) => elements.slice(index),
   all: () => elements,
 });
 const offsetsOf = (value: SourceValue, side: string): number[] =>

@@ -1,7 +1,6 @@
 /** Divides a collection into the chunks of a merge, and estimates the sizes of values. */
-import { deserialize, serialize } from 'node:v8';
 import type { Text } from '../../lib/redis/rdb/encoder/pieces.ts';
-import type { SourceValue } from '../../lib/redis/rdb/encoder/source-value.ts';
+import type { SourceList, SourceValue } from '../../lib/redis/rdb/encoder/source-value.ts';
 import { digitsOf } from '../records/collection-line.ts';
 
 /**
@@ -25,7 +24,7 @@ export interface Chunk {
 /** For the left end, the elements are reversed, so that `LPUSH` puts them into their old order. */
 export function* chunksOf(value: SourceValue, side: string): Generator<Chunk> {
   let offset = 0;
-  for (const elements of side === 'left' ? reversed(groupsOf(value)) : groupsOf(value)) {
+  for (const elements of value.type === 'list' && side === 'left' ? reversed(value) : groupsOf(value)) {
     yield { offset, elements: elements.length, words: elements.flat() };
     offset += elements.length;
   }
@@ -60,11 +59,14 @@ function* groupsOf(value: SourceValue): Generator<string[][]> {
   if (group.length > 0) yield group;
 }
 
-/** A stored list is read only forwards. Its copy is kept outside the JavaScript heap, which may be too small. */
-function* reversed(groups: Iterable<string[][]>): Generator<string[][]> {
-  const copies = Array.from(groups, (group) => serialize(group));
-  for (let copy = copies.pop(); copy !== undefined; copy = copies.pop())
-    yield (deserialize(copy) as string[][]).toReversed();
+/** A stored list is read only forwards, and may not fit into memory, so each group is read a second time. */
+function* reversed(list: SourceList): Generator<string[][]> {
+  let start = list.length;
+  for (const length of Array.from(groupsOf(list), (group) => group.length).toReversed()) {
+    start -= length;
+    const texts = Iterator.from(list.from(start)).take(length);
+    yield Array.from(texts, (text) => [text.slice(0, text.length)]).toReversed();
+  }
 }
 
 function* elementsOf(value: SourceValue): Generator<readonly Text[]> {

@@ -62,9 +62,9 @@ export class SelectedKeys {
     isIncluded: (item: FileItem) => item is FileKey,
     wanted: (key: PastKey) => boolean,
   ): AsyncGenerator<PastKey[]> {
-    let batch: PastKey[] = [];
-    let bytes = 0;
     for await (const items of past.read()) {
+      let batch: PastKey[] = [];
+      let bytes = 0;
       for (const item of items) {
         if (!isIncluded(item)) continue;
         const database = this.#request.toDatabase ?? item.database;
@@ -77,8 +77,8 @@ export class SelectedKeys {
         batch = [];
         bytes = 0;
       }
+      throwIfInterrupted(this.#signal);
+      if (batch.length > 0) yield batch;
     }
-    throwIfInterrupted(this.#signal);
-    if (batch.length > 0) yield batch;
   }
 }

@@ -2,6 +2,7 @@
 import type { FileItem } from '../../lib/redis/rdb/encoder/file.ts';
 import type { SourceValue } from '../../lib/redis/rdb/encoder/source-value.ts';
 import { contentsOfValue } from './pages/collection-value.ts';
+import type { DatabaseView } from './database/database-view.ts';
 import type { StoreView } from './database/store-view.ts';
 import { piecesPlace, StringPieces } from './database/strings/string-pieces.ts';
 import { type OpenSequence, storedCollection } from './dump/stored-value.ts';
@@ -14,11 +15,14 @@ export type StoredKey = Pick<RecordImage, 'key' | 'type' | 'value' | 'expiresAtM
 /** Keys and hash fields that have expired at `atMs` are left out. A view can be read only once. */
 export function* itemsOfView(view: StoreView, atMs: number): Generator<FileItem> {
   yield* libraryItems(view.definitions);
-  for (const database of view.databases) {
-    const open = database.sequenceOpener();
-    for (let image = database.next(); image !== undefined; image = database.next())
-      yield keyItem(database.header.index, image, open, atMs);
-  }
+  for (const database of view.databases) yield* itemsOfDatabase(database, database.header.index, atMs);
+}
+
+/** The items name the database `index`. */
+export function* itemsOfDatabase(view: DatabaseView, index: number, atMs: number): Generator<FileItem> {
+  const open = view.sequenceOpener();
+  for (let image = view.next(); image !== undefined; image = view.next())
+    yield keyItem(index, image, open, atMs);
 }
 
 export function libraryItems(definitions: readonly DefinitionImage[]): FileItem[] {

@@ -1,10 +1,11 @@
-/** Three replicas, started as the image starts them, each in a memory cgroup of its own. */
+/** Replicas, started as the image starts them, each in a memory cgroup of its own. */
 import { cpSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePortBase } from '../../../node/local/free-ports.ts';
 import { addressesOf } from '../../../node/local/options.ts';
+import { directoryArguments } from '../../../node/local/paxosctl-arguments.ts';
 import { REPLICA_PROGRAM } from '../../../node/local/supervisor.ts';
 import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
@@ -34,10 +35,13 @@ export interface LimitedReplica {
   peakBytes: number;
 }
 
-interface Sizes {
+interface Choices {
   readonly reservedBytes?: number | undefined;
   /** By default, the data must fit in memory. */
   readonly volumeBytes?: number;
+  readonly replicas?: number;
+  /** Fills the data directories before the replicas start. It gets their options for `paxosctl seed`. */
+  readonly seed?: (directoryOptions: string[], addresses: readonly Addresses[]) => Promise<unknown>;
 }
 
 export class LimitedCluster {
@@ -52,17 +56,18 @@ export class LimitedCluster {
   async start(
     program: string,
     limitBytes: number,
-    { reservedBytes, volumeBytes = 0 }: Sizes = {},
+    { reservedBytes, volumeBytes = 0, replicas = REPLICAS, seed }: Choices = {},
   ): Promise<void> {
-    const portBase = await freePortBase(REPLICAS);
-    const all = Array.from({ length: REPLICAS }, (_, index) => addressesOf(portBase, index));
+    const portBase = await freePortBase(replicas);
+    const all = Array.from({ length: replicas }, (_, index) => addressesOf(portBase, index));
+    await seed?.(directoryArguments(this.#directory, portBase, replicas), all);
     for (const [index, addresses] of all.entries()) {
-      const group = new MemoryCgroup(`paxoskv-${process.pid}-${index}`, limitBytes);
+      const group = new MemoryCgroup(`paxoskv-${process.pid}-${addresses.redisPort}`, limitBytes);
       if (reservedBytes !== undefined) group.reserve(reservedBytes);
       const command = group.enclose([
         process.execPath,
         path.join(program, 'node/bin/container.mjs'),
-        ...replicaArguments(path.join(this.#directory, String(index)), addresses),
+        ...replicaArguments(this.#directoryOf(index), addresses),
         `--peers=${all.map(({ host, peerPort }) => `${host}:${peerPort}`).join(',')}`,
         '--log-format=json',
         `--volume-size=${volumeBytes}`,
@@ -82,7 +87,7 @@ export class LimitedCluster {
   /** Kills a replica, and starts a new one with an empty directory at its address. */
   async replaceDisk(index: number): Promise<void> {
     await this.replicas[index]?.child.kill();
-    await rm(path.join(this.#directory, String(index)), { recursive: true });
+    await rm(this.#directoryOf(index), { recursive: true });
     this.restart(index);
   }
 
@@ -103,5 +108,9 @@ export class LimitedCluster {
       group.remove();
     }
     rmSync(this.#directory, { recursive: true, force: true });
+  }
+
+  #directoryOf(index: number): string {
+    return path.join(this.#directory, `replica-${index}`);
   }
 }

@@ -6,6 +6,7 @@ import type { Text } from '../../../lib/redis/rdb/encoder/pieces.ts';
 import type {
   Counted,
   SourceHash,
+  SourceList,
   SourceMember,
   SourceValue,
 } from '../../../lib/redis/rdb/encoder/source-value.ts';
@@ -47,7 +48,7 @@ export function storedCollection(
   ];
   switch (type) {
     case 'list':
-      return { type, ...countedIn(entries, (entry): Text => entry) };
+      return listOf(entries.length, (index) => entries.from(index));
     case 'set':
       return { type, ...countedIn(entries, (entry) => prefixedAt(entry, HASH_BYTES).text) };
     case 'zset':
@@ -62,8 +63,10 @@ export function storedCollection(
 function packedCollection(type: CollectionType, value: string, atMs: number): SourceValue {
   const packed = packedElements(value) as string;
   switch (type) {
-    case 'list':
-      return { type, ...counted(textsIn(packed)) };
+    case 'list': {
+      const texts = textsIn(packed);
+      return listOf(texts.length, (index) => texts.slice(index));
+    }
     case 'set': {
       const members = new PackedElements(SET_RULES, value, atMs, UNMETERED).all();
       return { type, ...counted(members.map(({ name }) => name)) };
@@ -80,6 +83,10 @@ function packedCollection(type: CollectionType, value: string, atMs: number): So
     default:
       return packedStream(packed);
   }
+}
+
+function listOf(length: number, from: (index: number) => Iterable<Text>): SourceList {
+  return { type: 'list', length, all: () => from(0), from };
 }
 
 function counted<Item>(items: readonly Item[]): Counted<Item> {

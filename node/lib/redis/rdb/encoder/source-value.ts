@@ -7,7 +7,8 @@ import type { Text } from './pieces.ts';
 export type SourceValue =
   | { readonly type: 'string'; readonly text: Text }
   | { readonly type: 'json'; readonly text: Text }
-  | ({ readonly type: 'list' | 'set' } & Counted<Text>)
+  | SourceList
+  | ({ readonly type: 'set' } & Counted<Text>)
   | ({ readonly type: 'zset' } & Counted<SourceMember>)
   | SourceFilter
   | SourceHash
@@ -16,6 +17,11 @@ export type SourceValue =
 export interface Counted<Item> {
   readonly length: number;
   readonly all: () => Iterable<Item>;
+}
+
+export interface SourceList extends Counted<Text> {
+  readonly type: 'list';
+  readonly from: (index: number) => Iterable<Text>;
 }
 
 export interface SourceFilter {
