@@ -3,24 +3,39 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { cpuSeconds, untilQuiet } from './cpu.ts';
 import type { BenchOptions, Peer } from './options.ts';
+import { ONE_HOST } from './placement.ts';
 import { isInstalled } from './processes.ts';
 import type { System } from './system.ts';
 import { etcd } from './systems/etcd.ts';
 import { paxoskvWithGateway } from './systems/gateway.ts';
-import { otherCheckout, paxoskv, paxoskvWithFewKeys } from './systems/paxoskv.ts';
+import {
+  type ClusterSetup,
+  otherCheckout,
+  paxoskv,
+  paxoskvWithFewKeys,
+  THIS_CHECKOUT,
+} from './systems/paxoskv.ts';
 import { redis } from './systems/redis.ts';
 import { valkey, valkeyAlone } from './systems/valkey.ts';
 
-export type Purpose = 'loads' | 'restart' | 'queue' | 'slices' | 'start' | 'idle';
+export type Purpose = 'loads' | 'restart' | 'queue' | 'backlog' | 'slices' | 'start' | 'idle';
 
 const PEER_SYSTEMS: Readonly<Record<Purpose, Partial<Record<Peer, readonly (() => System)[]>>>> = {
   loads: { etcd: [etcd], valkey: [valkey], redis: [redis] },
   // The servers compete for the cores while they load their data, so both systems must have three.
   restart: { valkey: [valkey] },
   queue: { valkey: [valkey, valkeyAlone] },
+  backlog: { valkey: [valkey] },
   slices: {},
   start: {},
   idle: { etcd: [etcd] },
+};
+
+/** The stated size of the volumes is so large that only the real disk limits the data. */
+const LIMITED_MEMORY: ClusterSetup = {
+  placement: ONE_HOST,
+  options: ['--volume-size=1024GiB'],
+  memoryLimit: '512MiB',
 };
 
 export class Lineup {
@@ -80,9 +95,10 @@ export class Lineup {
 
   #systemsFor(purpose: Purpose): System[] {
     const { against, besideFewKeys, gateway, peers } = this.#options;
+    const setup = purpose === 'backlog' ? LIMITED_MEMORY : undefined;
     return [
-      paxoskv(),
-      ...(against === undefined ? [] : [otherCheckout(against)]),
+      paxoskv(THIS_CHECKOUT, setup),
+      ...(against === undefined ? [] : [otherCheckout(against, setup)]),
       ...(gateway && ['loads', 'queue'].includes(purpose) ? [paxoskvWithGateway()] : []),
       ...(besideFewKeys && ['loads', 'restart'].includes(purpose) ? [paxoskvWithFewKeys()] : []),
       ...peers.flatMap((peer) => PEER_SYSTEMS[purpose][peer] ?? []).map((create) => create()),

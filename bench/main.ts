@@ -6,6 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { optionsOrExit } from '../node/lib/cli/command-line.ts';
+import { BACKLOG_LOADS, measureBacklog } from './backlog.ts';
 import { drawCurves } from './curve-chart.ts';
 import { curvesOf } from './curves.ts';
 import { describeGateway } from './gateway-report.ts';
@@ -118,6 +119,12 @@ async function measureAll(): Promise<Figures> {
     ).catch(withoutResults(queue));
     figures.measurements = new Map([...figures.measurements, ...jobRates]);
   }
+  if (options.backlog) {
+    const rates = await measureBacklog(lineup, options.backlogJobs, rounds, progress).catch(
+      withoutResults('backlog'),
+    );
+    figures.measurements = new Map([...figures.measurements, ...rates]);
+  }
   const restarts: Outage[] = outages.filter((outage) => outage === 'restart');
   if (restarts.length > 0) {
     const times = await lineup
@@ -164,7 +171,11 @@ async function report(figures: Figures): Promise<void> {
   const { zones, idle, search, modelled } = figures;
   const { keys, restartKeys, jobs, rounds, runSeconds, scenarioSeconds } = options;
   const { settings } = lineup;
-  const loads = [...options.loads, ...options.queues.flatMap(queueLoads)];
+  const loads = [
+    ...options.loads,
+    ...options.queues.flatMap(queueLoads),
+    ...(options.backlog ? BACKLOG_LOADS : []),
+  ];
   const ratios = ratiosOf(measurements, loads, outageTimes);
   const versions = { ...lineup.versions };
   for (const queue of options.queues) versions[queue] = await QUEUE_PROGRAMS[queue].version();

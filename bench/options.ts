@@ -49,6 +49,9 @@ export interface BenchOptions {
   readonly queues: readonly Queue[];
   /** The number of jobs in one run of a queue. */
   readonly jobs: number;
+  /** Measures a backlog that exceeds the memory limit. */
+  readonly backlog: boolean;
+  readonly backlogJobs: number;
   /** The absolute path of another checkout of PaxosKV. */
   readonly against: string | undefined;
   /** Compares only the throughput with that checkout, in alternating time slices. */
@@ -91,6 +94,8 @@ const RUN_SECONDS_MAX = 600;
 const RUN_SECONDS_MIN = 0.1;
 const RESTART_KEYS = 1_000_000;
 const SEARCH_DOCUMENTS = 100_000;
+/** With 16 KiB each, they take four times the memory limit. */
+const BACKLOG_JOBS = 131_072;
 const JOBS_MAX = 1_000_000;
 const ROUNDS_MAX = 100;
 /** The largest key range that redis-benchmark supports. */
@@ -101,6 +106,7 @@ type Group =
   | Outage
   | Scenario
   | Queue
+  | 'backlog'
   | 'start'
   | 'zones'
   | 'idle'
@@ -122,6 +128,7 @@ const GROUPS: Readonly<Record<Group, string>> = {
   curve: 'writes from 1 to 1,000 clients: latency against throughput, as an SVG in data/ (5 minutes)',
   bullmq: 'BullMQ jobs compared with one and three Valkeys: the first and the fourth run on new servers',
   sidekiq: 'the same for Sidekiq',
+  backlog: 'fill and drain of a list of 2 GiB, with a memory limit of 512MiB, compared with Valkey in memory',
   start: 'the CPU time that a replica of a new cluster needs to start',
   restart: 'all servers restart with a million keys: time until a write is acknowledged',
   failover: 'the leader is killed: time until a write is acknowledged',
@@ -192,7 +199,12 @@ const SPECS: readonly OptionSpec[] = [
     help: 'number of stored keys; without --peers, PaxosKV with 1,000 keys is also measured',
     fallback: String(KEYS),
   },
-  { name: 'jobs', value: 'N', help: `jobs in one run of a queue; ${ZONE_JOBS} in zones`, fallback: '8000' },
+  {
+    name: 'jobs',
+    value: 'N',
+    help: `jobs in one run of a queue; ${ZONE_JOBS} in zones, and ${BACKLOG_JOBS} in backlog`,
+    fallback: '8000',
+  },
   {
     name: 'record',
     help: "measure the manual's loads, save bench/results/recorded.json and update the manual; --only can limit it to zones and idle",
@@ -251,6 +263,8 @@ export function parseBenchOptions(
     scenarioSeconds: line.has('seconds') ? runSeconds : SCENARIO_SECONDS,
     queues: QUEUES.filter((queue) => names.includes(queue)),
     jobs,
+    backlog: names.includes('backlog'),
+    backlogJobs: line.has('jobs') ? jobs : BACKLOG_JOBS,
     against: checkoutOf(line.text('against'), environment),
     slices,
     gateway: line.has('gateway'),

@@ -45,14 +45,17 @@ export interface ClusterSetup {
   readonly placement: Placement;
   /** Further options of every replica. */
   readonly options: readonly string[];
+  /** The supervisor must know it, because it decides the settings of the allocator. */
+  readonly memoryLimit?: string;
 }
 
 export function paxoskv(checkout = THIS_CHECKOUT, setup?: ClusterSetup): System {
   const cluster = new Cluster(checkout, setup);
+  const limit = setup?.memoryLimit === undefined ? '' : `, a memory limit of ${setup.memoryLimit}`;
   return {
     name: 'paxoskv',
     needs: [REDIS_BENCHMARK],
-    setting: `three replicas, ${setup?.options.join(' ') || 'default settings'}`,
+    setting: `three replicas, ${setup?.options.join(' ') || 'default settings'}${limit}`,
     hasFollowers: true,
     version: () => packageVersion(checkout),
     async start(directory, keys) {
@@ -113,7 +116,7 @@ async function placed(options: SupervisorOptions, setup: ClusterSetup): Promise<
   }
   const launch: ReplicaLaunch = { program: options.program, options: setup.options, launchers };
   const environment = { ...options.environment, PAXOSKV_BENCH_LAUNCH: JSON.stringify(launch) };
-  return { ...options, program: LAUNCH_PROGRAM, environment };
+  return { ...options, program: LAUNCH_PROGRAM, environment, memoryLimit: setup.memoryLimit };
 }
 
 export class Cluster {
