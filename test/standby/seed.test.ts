@@ -15,7 +15,8 @@ import { DistantLink } from '../testing/standby-link.ts';
 import { assertRefusesWrites, replyOf, staleValue, storeMebibytes } from './testing/single-requests.ts';
 
 test('seed copies from a primary', async (t) => {
-  const primary = new Site(t, await RealCluster.start(t, 1));
+  // Without a volume quota, all data must fit into the memory.
+  const primary = new Site(t, await RealCluster.start(t, 1, { environment: { PAXOSKV_VOLUME_SIZE: '0' } }));
   await storeMebibytes(primary.cluster, 12);
   const link = await DistantLink.open([primary.cluster.address(0).adminPort]);
   t.after(() => link.close());
