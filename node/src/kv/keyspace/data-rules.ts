@@ -48,6 +48,8 @@ export interface DataRules<Keyspace> {
   readonly protectsAllPops: boolean;
   /** Whether cursors are limited by a share of the memory budget. Otherwise they count as data. */
   readonly hasCursorShare: boolean;
+  /** Whether runs have names. A release to which the cluster can be rolled back would never remove them. */
+  readonly namesRuns: boolean;
   /** See `GATEWAY_FAIR_SHARE`. */
   readonly gatewayFairShare: number;
   /** Whether a write whose reply can never be kept may run as a final request. Otherwise it gets an error. */

@@ -78,6 +78,7 @@ export const CURRENT_RULES: StoreRules = {
   deliveriesBudgetShare: 1 / 3,
   protectsAllPops: true,
   hasCursorShare: true,
+  namesRuns: true,
   gatewayFairShare: GATEWAY_FAIR_SHARE,
   passesLongReplies: true,
   keepsUndividedRefusals: false,

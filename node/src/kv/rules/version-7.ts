@@ -8,6 +8,7 @@ export const VERSION_7: Partial<StoreRules> = {
   passesLongReplies: false,
   guardsImports: false,
   hasCursorShare: false,
+  namesRuns: false,
   checksNegations: false,
   protectsAllPops: false,
 };

@@ -3,7 +3,6 @@
  * the memory for data. Most steps run between commands. A command that outruns them takes steps itself, in
  * proportion to the memory that it takes.
  */
-import { SINCE } from '../../../paxos/cluster-version.ts';
 import type { ColdTier } from '../../heap/cold/cold-tier.ts';
 import { emptySlabs, mergeRuns, type Move } from '../../heap/cold/moves.ts';
 import type { Runs } from '../../heap/cold/runs.ts';
@@ -22,7 +21,7 @@ const OVERDRAWN_SHARE = 1.1;
 
 export interface MoverOwner {
   readonly work: WorkMeter;
-  readonly state: { readonly agreedVersion: number };
+  readonly state: { readonly rules: { readonly namesRuns: boolean } };
   readonly quota: { readonly usedBytes: number };
   readonly reclaimer: { readonly allRecords: readonly Records[] };
 }
@@ -131,8 +130,7 @@ export class ColdMover implements ColdHost {
 
   /** A task ends early if its records have been flushed. */
   #advance({ records, move }: Task, allRecords: readonly Records[]): IteratorResult<number, boolean> {
-    // While the cluster can be rolled back, the directory gets no file that the previous release does not know.
-    (records.heap.runs as Runs).areScratch = this.#owner.state.agreedVersion < SINCE.localSnapshots;
+    (records.heap.runs as Runs).areScratch = !this.#owner.state.rules.namesRuns;
     return allRecords.includes(records) ? move.next() : move.return(true);
   }
 }
