@@ -107,7 +107,9 @@ PaxosKVQuorumLost: |
      (`status.recovery.seedPod`), becomes the first replica of a new cluster. Of the survivors that respond, the
      operator chooses the one with the most data. If none responds, it prefers a survivor that has not exited
      with code 3. The seed merges the data of the other survivors, so its volume needs space for copies of their
-     data directories. The other replicas then join with empty directories.
+     data directories. The other replicas then join with empty directories. Every volume keeps its old directory,
+     and needs room for twice the data beside it, so first [enlarge](docs/kubernetes/volumes.md#growing-volumes)
+     volumes that are more than a quarter full.
   5. Read the report on which writes were kept and which may be lost. The `Recovered` event names the pod whose
      log contains the report. The report disappears when that pod is replaced. [Recovering a
      cluster](docs/operate/manual-recovery.md) explains the report.
@@ -691,7 +693,8 @@ PaxosKVDiskNearlyFull: |
 
   A data directory normally contains the log, two snapshots and two spare log segments of 32 MiB each. Each
   snapshot is about the size of the data (`paxoskv_data_bytes`), and the log is at most a few hundred MiB larger
-  than the data. The log that is kept for a [standby](docs/operate/standby.md#log-retention) or a split,
+  than the data. If the data exceeds the memory, most of it is in the files `cold-…` instead, and snapshots and log
+  are small, except [while a replica catches up](docs/internals/cold-data.md#snapshots). The log that is kept for a [standby](docs/operate/standby.md#log-retention) or a split,
   `paxoskv_log_retained_bytes`, comes on top of that. If the log is larger still, see
   [PaxosKVLogGrows](docs/runbooks/PaxosKVLogGrows.md).
 

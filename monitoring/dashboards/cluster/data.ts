@@ -93,7 +93,7 @@ export const data: PanelRow = {
     graph({
       title: 'Waiting for values on disk',
       shows: 'Share of the time in which each pod serves nobody, because it reads a value from its disk.',
-      normal: 'Below 10%, except while a long queue drains or a snapshot is written.',
+      normal: 'Below 10%, except while a long queue drains or a backup is made.',
       ifNot: 'The values that clients use do not fit in memory. Raise the memory limit.',
       queries: [
         { expression: max(rate(ofPods('paxoskv_data_cold_wait_seconds_total')), 'pod'), legend: '{{pod}}' },

@@ -92,7 +92,7 @@ export const disk: PanelRow = {
     graph({
       title: 'Snapshot size',
       shows: 'Bytes of the snapshots that each selected pod took of its own state per interval.',
-      normal: 'About the size of the data for each snapshot.',
+      normal: 'About the size of the data in memory for each snapshot.',
       ifNot: 'It grows with the data. The volume needs space for two snapshots and the log.',
       queries: [
         {

@@ -192,6 +192,8 @@ async function recoverInto(
   }: Place & { readonly order: RecoveryOrder; readonly old: DirectoryIdentity },
 ): Promise<void> {
   const parent = path.dirname(directory);
+  // The replay needs scratch files, and a pod can write only to its volume.
+  process.env['TMPDIR'] = parent;
   const unfinished = path.join(parent, UNFINISHED);
   const copies = path.join(parent, COPIES);
   for (const left of [unfinished, copies]) rmSync(left, { recursive: true, force: true });

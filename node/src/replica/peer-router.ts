@@ -174,7 +174,7 @@ export class PeerRouter {
    */
   #serveCatchUp(peer: ReplicaId, from: Slot): void {
     const { snapshots, largeScripts, catchUpServer } = this.#options;
-    snapshots.noteFetch();
+    snapshots.noteFetch(peer, from);
     const tooLarge = this.#lastSlotTooLargeFor(peer);
     if (
       from <= tooLarge &&

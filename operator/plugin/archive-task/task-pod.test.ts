@@ -34,7 +34,7 @@ test("the pod of restore-keys has the secrets, the archive and a replica's memor
   const [container] = manifest.spec.containers ?? [];
   assert.deepEqual(
     container?.volumeMounts?.map(({ name, readOnly }) => [name, readOnly]),
-    ['archive', 'cluster-secret', 'auth'].map((name) => [name, true]),
+    [...['archive', 'cluster-secret', 'auth'].map((name) => [name, true]), ['scratch', undefined]],
   );
   assert.equal(container?.resources?.limits?.['memory'], '4Gi');
   assert.deepEqual(

@@ -60,6 +60,13 @@ export function commandInPod(args: readonly string[]): string[] {
   return ['sh', '-c', COMMAND, 'sh', ...args];
 }
 
+/** The replay keeps the values that exceed its memory in `TMPDIR`. */
+const SCRATCH: Mount = {
+  volume: { name: 'scratch', emptyDir: {} },
+  volumeMount: { name: 'scratch', mountPath: '/tmp' },
+  options: [],
+};
+
 export function taskPod(cluster: PaxosCluster, archiver: ArchiverDeployment, choices: TaskChoices): TaskPod {
   const { task, podName, memory } = choices;
   const { name, uid } = cluster.metadata;
@@ -69,7 +76,7 @@ export function taskPod(cluster: PaxosCluster, archiver: ArchiverDeployment, cho
   const access = archiveAccess(archive, 'from');
   const { image, imagePullPolicy, env, securityContext } = containerOf(archiver);
   const connects = task === 'restore-keys';
-  const mounts = [...access.mounts, ...(connects ? clusterMounts(cluster, archiver) : [])];
+  const mounts = [...access.mounts, ...(connects ? clusterMounts(cluster, archiver) : []), SCRATCH];
   // The label of the claim would attract other pods to this one.
   const inherited = Object.entries(metadata.labels ?? {}).filter(([key]) => key !== CLAIM_LABEL);
   const labels = {
@@ -131,7 +138,7 @@ function clusterMounts(cluster: PaxosCluster, archiver: ArchiverDeployment): Mou
   return [...ofArchiver, secretMount('auth', password.secretName, { 'password-file': password.key })];
 }
 
-/** The replay holds the data of a replica in memory. */
+/** The replay needs as much memory as a replica. */
 function resourcesOf({ spec }: PaxosCluster, memory: string | undefined): PaxosCluster['spec']['resources'] {
   if (memory === undefined) return spec.resources;
   const { requests, limits } = spec.resources ?? {};

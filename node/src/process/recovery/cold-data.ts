@@ -1,12 +1,12 @@
 /** Lets the store keep values in the data directory, and tells how much data that directory can hold. */
-import { renameSync } from 'node:fs';
+import { readdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
 import { LogThrottle } from '../../../lib/logging/log-throttle.ts';
 import { ColdTier } from '../../kv/heap/cold/cold-tier.ts';
 import { DiskSpace } from '../../observe/disk-space.ts';
 import type { Volume } from '../../replica/members/memory-updates.ts';
-import { DiskRuns } from '../../storage/cold/disk-runs.ts';
-import { damagedRunName, runName } from '../../storage/cold/run-name.ts';
+import { DiskRuns, type RunListener } from '../../storage/cold/disk-runs.ts';
+import { damagedRunName, lastRunSerial, runName } from '../../storage/cold/run-name.ts';
 import { isMissing } from '../../storage/failures.ts';
 import { inspectDisk, isOwnVolume, quotaOfDisk, quotaOfVolume } from '../../storage/cold/volume-quota.ts';
 import { EXIT_TRY_AGAIN } from '../exit-codes.ts';
@@ -22,7 +22,7 @@ export function openColdTier({
   memory,
 }: Pick<Setup, 'options' | 'exit' | 'events' | 'memory'>): ColdTier {
   const reports = new LogThrottle();
-  const runs = new DiskRuns(options.directory, {
+  const listener: RunListener = {
     refused: ({ message }) => {
       if (reports.admits())
         events.notice(
@@ -45,7 +45,8 @@ export function openColdTier({
         `the disk has failed for the file ${runName(serial)}, so this replica is stopping: ${message}. If this recurs, replace the replica`,
       ),
     read: (durationMs) => (tier.figures.waitedMs += durationMs),
-  });
+  };
+  const runs = new DiskRuns(options.directory, listener, lastRunSerial(readdirSync(options.directory)));
   const tier: ColdTier = new ColdTier(runs, memory.budget.shares);
   return tier;
 }

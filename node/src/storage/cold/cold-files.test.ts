@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { crc32 } from 'node:zlib';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { DiskRuns } from './disk-runs.ts';
+import { lastRunSerial } from './run-name.ts';
 import { RunVerifier } from './run-verifier.ts';
 import { isInVolume, quotaOfDisk } from './volume-quota.ts';
 
@@ -14,10 +15,10 @@ const GIB = 1024 * MIB;
 const damaged = (_serial: number, problem: string): never => assert.fail(problem);
 const failed = (_serial: number, error: Error): never => assert.fail(error);
 
-function runsIn(directory: string) {
+function runsIn(directory: string, lastSerial = 0) {
   const refusals: string[] = [];
   const refused = ({ message }: Error): number => refusals.push(message);
-  return { refusals, runs: new DiskRuns(directory, { refused, damaged, failed }) };
+  return { refusals, runs: new DiskRuns(directory, { refused, damaged, failed }, lastSerial) };
 }
 
 for (const isScratch of [false, true])
@@ -43,7 +44,7 @@ test('a later process reads the runs of an earlier one, and reuses none of their
   const directory = temporaryDirectory(t, 'runs');
   writeFileSync(path.join(directory, 'cold-000000000004'), 'kept');
   writeFileSync(path.join(directory, 'cold-000000000007.damaged'), 'lost');
-  const { runs } = runsIn(directory);
+  const { runs } = runsIn(directory, lastRunSerial(readdirSync(directory)));
   const target = Buffer.alloc(4);
   runs.open(4).read(0, target);
   assert.equal(target.toString(), 'kept');

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { promisify } from 'node:util';
 import type { RunFile, RunFiles } from '../../kv/heap/cold/run.ts';
 import { isMissing } from '../failures.ts';
-import { lastRunSerial, runName } from './run-name.ts';
+import { runName } from './run-name.ts';
 
 const fdatasync = promisify(fs.fdatasync);
 const close = promisify(fs.close);
@@ -34,15 +34,17 @@ interface Place {
 
 export class DiskRuns implements RunFiles {
   readonly #place: Place;
-  #lastSerial: number | undefined;
+  #lastSerial: number;
 
-  constructor(directory: string, listener: RunListener) {
+  /** New files get serial numbers above `lastSerial`. */
+  constructor(directory: string, listener: RunListener, lastSerial = 0) {
+    this.#lastSerial = lastSerial;
     this.#place = { directory, listener, background: Promise.resolve() };
   }
 
   create(isScratch: boolean): RunFile {
     if (isScratch) return new DiskRun(this.#place, 0, true);
-    this.#lastSerial = (this.#lastSerial ?? lastRunSerial(fs.readdirSync(this.#place.directory))) + 1;
+    this.#lastSerial += 1;
     return this.open(this.#lastSerial);
   }
 

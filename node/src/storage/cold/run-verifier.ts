@@ -6,6 +6,8 @@ import type { RunBlocks } from '../../kv/heap/cold/run.ts';
 export class RunVerifier {
   /** The size of the blocks. The file may be longer, because a run can grow after a snapshot has described it. */
   readonly bytes: number;
+  /** Whether a block has had the wrong checksum. */
+  isDamaged = false;
   readonly #blocks: RunBlocks;
   #block = 0;
   #offset = 0;
@@ -26,7 +28,8 @@ export class RunVerifier {
       this.#offset += part.length;
       at += part.length;
       if (this.#offset < end) return;
-      if (this.#checksum !== checksums[this.#block])
+      this.isDamaged = this.#checksum !== checksums[this.#block];
+      if (this.isDamaged)
         throw new Corruption(`the block at byte ${ends[this.#block - 1] ?? 0} does not match its checksum`);
       this.#block += 1;
       this.#checksum = 0;

@@ -13,7 +13,7 @@
  * the replica frees its data, and then loads the file. This step depends on no peer, and a restart would load
  * the same file.
  *
- * If the sender fails, another peer can continue, because all snapshots of one slot are identical. The
+ * If the sender fails, another peer can continue, because portable snapshots of one slot are identical. The
  * received data survives even a restart, and is then restored from the file. A newer snapshot is fetched only
  * when no peer has the current one any more.
  *
@@ -103,9 +103,9 @@ export class SnapshotFetcher {
     this.#installer = installer;
   }
 
-  /** True while pieces are being requested. */
+  /** True from the first request until the replica continues after the snapshot's slot. */
   get isTransferring(): boolean {
-    return this.#transfer?.isFinished === false;
+    return this.#transfer !== undefined && !this.#parts.applier.store.isReleased;
   }
 
   /** Handles a peer's offer of a snapshot in place of entries that it cannot send. */

@@ -75,8 +75,11 @@ export class FileRepair {
       verifier,
       isObsolete: () => run.isObsolete && snapshots.newest !== snapshot,
       damaged: (finding) => {
-        if (!run.isObsolete) run.file.damaged(finding);
-        if (snapshots.newest === snapshot) this.noteSnapshot(snapshot, `${name}: ${finding}`);
+        if (run.isObsolete) {
+          if (snapshots.newest === snapshot) this.noteSnapshot(snapshot, `${name}: ${finding}`);
+        } else if (verifier.isDamaged) run.file.damaged(finding);
+        // An error of the disk may pass. A direct read tells that from a file that is missing or too short.
+        else run.file.read(0, new Uint8Array(run.bytes));
       },
     };
   }

@@ -18,14 +18,13 @@ import type { Done, Files } from '../files/files.ts';
 import { Scrubber, type ScrubberOptions } from './scrubber.ts';
 import type { WriteAheadLog } from '../write-ahead-log.ts';
 import {
-  CATCH_UP_LOG_SHARE,
-  CATCH_UP_PAUSE_MS_MAX,
   LOG_RETAINED_BYTES,
   SCRUB_IDLE_REST_MS,
   SNAPSHOT_EVERY_BYTES_MIN,
   SNAPSHOT_PIECE_BYTES,
   SNAPSHOT_POSTPONED_BYTES_MAX,
 } from './limits.ts';
+import { CatchUpLog } from './catch-up-log.ts';
 import { LogRetention, type RetentionLimits } from './log-retention.ts';
 import type { SnapshotParts } from './parts.ts';
 import { SnapshotFetcher, type SnapshotInstaller } from './fetcher.ts';
@@ -98,8 +97,7 @@ export class SnapshotKeeper {
   #postponedThrough: Slot | undefined;
   /** The peers that wait for a portable snapshot. */
   readonly #waiting = new Set<ReplicaId>();
-  /** When a peer last needed old entries, or was away and will need them. */
-  #peerBehindAtMs = -Infinity;
+  readonly #catchUpLog = new CatchUpLog();
   /** When to see again whether peers still need what has been kept for them. */
   #reviewAtMs = Infinity;
 
@@ -188,7 +186,8 @@ export class SnapshotKeeper {
   }
 
   receive(peer: ReplicaId, message: SnapshotMessage): void {
-    if (message.kind === 'snapshotFetch') this.noteFetch();
+    if (message.kind === 'snapshotFetch')
+      this.#catchUpLog.notePiece(peer, message.slot, this.#options.clock.nowMs());
     if (message.kind === 'snapshotFetch') this.#server.serve(peer, message);
     else if (message.kind === 'snapshotOffer') this.#fetcher.receiveOffer(peer, message);
     else this.#fetcher.receivePiece(peer, message);
@@ -199,9 +198,10 @@ export class SnapshotKeeper {
     return this.#fetcher.isTransferring;
   }
 
-  /** Records that a peer has asked for old entries or for a piece of a snapshot. */
-  noteFetch(): void {
-    this.#peerBehindAtMs = this.#options.clock.nowMs();
+  /** Records that a peer has asked for the entries from this slot on. */
+  noteFetch(peer: ReplicaId, from: Slot): void {
+    const { log, clock } = this.#options;
+    if (from >= log.firstSlot) this.#catchUpLog.noteFetch(peer, from, clock.nowMs());
   }
 
   /**
@@ -209,8 +209,9 @@ export class SnapshotKeeper {
    * Returns false if none covers that slot.
    */
   offer(peer: ReplicaId, from: Slot): boolean {
-    if (this.#server.offer(peer, from)) return true;
-    const { core, snapshots, self } = this.#options;
+    const { core, snapshots, log, self } = this.#options;
+    // Peers that keep failing must not hold an older snapshot, and the log after it, until the disk is full.
+    if (this.#server.offer(peer, from) || (!log.full && this.#server.offerHeld(peer, from))) return true;
     if ((snapshots.newest?.slot ?? 0) < from) return false;
     // A new replica asks all members, and only one of them should copy all of its data.
     if ((core.leader ?? self) !== self) return true;
@@ -260,20 +261,20 @@ export class SnapshotKeeper {
     snapshots.removeOlder(held, (error) => {
       if (error !== undefined) this.#failed('removing a snapshot', error);
     });
-    const isKeeping = referredBytes(this.#options) > 0 && (snapshots.hasOlder || this.#catchUpBytes() > 0);
+    const isKeeping = snapshots.hasLargeOlder || this.#catchUpBytes() > 0;
     this.#reviewAtMs = isKeeping ? clock.nowMs() + REVIEW_MS : Infinity;
   }
 
-  /**
-   * Local snapshots are small and frequent, but a peer needs long to fetch and load all data. While a member is
-   * away or behind, the log is therefore retained in proportion to the cold data, as far as the disk allows.
-   */
   #catchUpBytes(): number {
     const { log, core, connected, clock, self } = this.#options;
-    const members = core.configurations.latest?.members ?? [];
-    if (members.some(({ id }) => id !== self && !connected.has(id))) this.noteFetch();
-    if (clock.nowMs() - this.#peerBehindAtMs > CATCH_UP_PAUSE_MS_MAX) return 0;
-    return CATCH_UP_LOG_SHARE * Math.min(referredBytes(this.#options), log.bytes + log.spareBytes);
+    return this.#catchUpLog.retainedBytes({
+      nowMs: clock.nowMs(),
+      coldBytes: referredBytes(this.#options),
+      spaceBytes: log.bytes + log.spareBytes,
+      isMemberAway:
+        core.configurations.latest?.members.some(({ id }) => id !== self && !connected.has(id)) === true,
+      bytesFrom: (slot) => log.removable(slot - 1, 0).reduce((rest, { bytes }) => rest - bytes, log.bytes),
+    });
   }
 
   #trimLog(through: Slot): void {

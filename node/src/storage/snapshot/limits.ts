@@ -28,11 +28,6 @@ export const SNAPSHOT_POSTPONED_MS_MAX = 60_000;
  */
 export const LOG_RETAINED_BYTES = 64 * 1024 * 1024;
 
-/** While a member is away or behind, the retained log may reach this share of the cold data, and of its space. */
-export const CATCH_UP_LOG_SHARE = 1 / 2;
-/** A member that is behind may ask for nothing for this long, while it loads a snapshot or applies entries. */
-export const CATCH_UP_PAUSE_MS_MAX = 120_000;
-
 /**
  * How much larger than the counted data size a snapshot can be. Deletions take up to 1 MiB, and the rest is
  * small.

@@ -11,7 +11,7 @@ const PIECE_BYTES = 256 * 1024;
 const PIECE_PAUSE_MS = 32;
 /** The rest after a pass, for each of its pieces. The average rate is therefore a tenth of that limit. */
 const PIECE_REST_MS = 9 * PIECE_PAUSE_MS;
-/** The shortest rest. It also precedes the first pass, because the start has just verified every file. */
+/** The shortest rest. It also precedes the first pass, because the start has just verified its snapshot and log. */
 const REST_MS_MIN = 10_000;
 
 export interface ScrubbedFile {

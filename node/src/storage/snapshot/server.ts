@@ -67,6 +67,15 @@ export class SnapshotServer {
     return true;
   }
 
+  /** Like `offer`, for the older snapshot that a peer is reading. Taking another would displace that one. */
+  offerHeld(peer: ReplicaId, from: Slot): boolean {
+    const held = this.#parts.snapshots.at(this.heldSlot() ?? 0);
+    if (held === undefined || held.slot < from || this.#parts.snapshots.newest?.runs === undefined)
+      return false;
+    this.#parts.outbox.send(peer, { kind: 'snapshotOffer', slot: held.slot, bytes: held.bytes });
+    return true;
+  }
+
   /** Keeps a snapshot for a while, because the peer has begun to read it or is about to. */
   hold(peer: ReplicaId, slot: Slot): Reader {
     const reader = this.#readerOf(peer, slot);

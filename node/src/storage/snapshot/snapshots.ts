@@ -86,9 +86,9 @@ export class Snapshots {
     return this.#complete.reduce((sum, { runs, bytes }) => sum + (runs === undefined ? bytes : 0), 0);
   }
 
-  /** Whether a snapshot other than the newest is still there. */
-  get hasOlder(): boolean {
-    return this.#complete.length > 1;
+  /** Whether an older snapshot is far larger than the newest, so that it should not wait for the next one. */
+  get hasLargeOlder(): boolean {
+    return this.#complete.some(({ bytes }) => bytes > 2 * (this.newest?.bytes ?? 0));
   }
 
   /** Returns the portable snapshot at exactly `slot`, unless there is none or it is damaged. */

@@ -26,11 +26,14 @@ export function nextSnapshotBytes(parts: Parts): number {
   );
 }
 
-/** The space that the next snapshot would free: runs that no key needs, or a second copy of the cold values. */
-export function obsoleteBytes(parts: Parts): number {
+/**
+ * The space that the next snapshot would free: runs that no key needs, or a second copy of the cold values.
+ * `copiedBytes` were cold when the newest snapshot was taken or loaded, and may have been deleted since.
+ */
+export function obsoleteBytes(parts: Parts, copiedBytes: number): number {
   const { newest } = parts.snapshots;
   if (newest === undefined) return 0;
   return newest.runs === undefined
-    ? Math.min(newest.bytes, referredBytes(parts))
+    ? Math.min(newest.bytes, Math.max(copiedBytes, referredBytes(parts)))
     : coldFiguresOf(parts).obsoleteBytes;
 }

@@ -53,6 +53,8 @@ interface SnapshotInProgress {
   readonly copies: CopyAllowance;
   /** Undefined if it is portable. */
   readonly runs: HeldRuns | undefined;
+  /** The `referredBytes` when it began. */
+  readonly coldBytes: number;
   /** A size that its file hardly exceeds. */
   readonly fileBytes: number;
   /** The largest `Quota.neededBytes` since it began. */
@@ -97,6 +99,9 @@ const POSTPONED_GROWTH_SHARE = 1 / 2;
 /** The disk must have room for this many times the longest interval. */
 const POSTPONED_SPACE_FACTOR = 4;
 
+/** For this long after a snapshot, the next one must free at least the minimum interval. */
+const SPACE_RETURN_MS = 20_000;
+
 /** The snapshots that this process has taken. */
 export interface SnapshotHistory {
   readonly taken: number;
@@ -139,6 +144,8 @@ export class SnapshotTaker {
   #requiredSlot: Slot = 0;
   /** Defined while a peer waits for a portable snapshot that covers this slot. */
   #portableSlot: Slot | undefined;
+  /** See `obsoleteBytes`. */
+  #copiedBytes: number;
   #closed = false;
   #taken = 0;
   #lastDurationMs: number | undefined;
@@ -166,6 +173,7 @@ export class SnapshotTaker {
     this.#grownWork = replayed.work;
     this.#peakDataBytes = replayed.bytes === 0 ? parts.applier.store.quota.neededBytes : Infinity;
     this.#isSynchronized = parts.snapshots.newest === undefined;
+    this.#copiedBytes = referredBytes(parts);
     this.#onTaken = onTaken;
   }
 
@@ -210,6 +218,7 @@ export class SnapshotTaker {
   /** Restarts the interval, because a snapshot from a peer has replaced the state. */
   noteInstalled(): void {
     this.#newest = undefined;
+    this.#copiedBytes = referredBytes(this.#parts);
     this.#grownBytes = 0;
     this.#grownWork = 0;
     this.#peakDataBytes = this.#parts.applier.store.quota.neededBytes;
@@ -255,7 +264,7 @@ export class SnapshotTaker {
   /** Called at the end of every turn. While a peer reads the newest snapshot, its space is not obsolete. */
   takeIfDue(nowMs: number, isNewestRead = false): void {
     if (this.#requests.length > 0) this.#answerRequests();
-    const freedBytes = isNewestRead ? 0 : obsoleteBytes(this.#parts);
+    const freedBytes = isNewestRead ? 0 : obsoleteBytes(this.#parts, this.#copiedBytes);
     const progress = this.#progress(nowMs, freedBytes);
     const isDue = progress > 1;
     this.#reserveSpace();
@@ -303,7 +312,8 @@ export class SnapshotTaker {
     const dueWork = Math.max(SNAPSHOT_EVERY_WORK_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_WORK);
     // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
     const bytes = this.#grownBytes - applier.store.state.uploads.receivedBytes();
-    const freedShare = freedBytes / Math.max(this.#everyBytes, snapshotBytes);
+    const isRecent = nowMs - (this.#newest?.startedAtMs ?? -Infinity) < SPACE_RETURN_MS;
+    const freedShare = freedBytes / Math.max(isRecent ? this.#everyBytes : 1, snapshotBytes);
     return Math.max(bytes / dueBytes, this.#grownWork / dueWork, freedShare) / this.#intervalShare();
   }
 
@@ -366,6 +376,7 @@ export class SnapshotTaker {
       startedAtMs: nowMs,
       copies: new CopyAllowance(applier.store, this.#parts),
       runs,
+      coldBytes: referredBytes(this.#parts),
       fileBytes: isPortable ? usedBytes : nextSnapshotBytes(this.#parts),
       peakDataBytes: applier.store.quota.neededBytes,
       tightFromBytes: undefined,
@@ -441,6 +452,7 @@ export class SnapshotTaker {
       this.#grownBytes = Math.max(0, this.#grownBytes - current.grownBytes);
       this.#grownWork = Math.max(0, this.#grownWork - current.grownWork);
       this.#peakDataBytes = current.peakDataBytes;
+      this.#copiedBytes = current.coldBytes;
       // A snapshot that began on time leaves this replica staggered from the others.
       this.#isSynchronized = !current.isOnTime;
       const durationMs = clock.nowMs() - current.startedAtMs;
