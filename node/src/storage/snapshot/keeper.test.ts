@@ -23,6 +23,8 @@ interface Peer {
   isDone?: boolean;
 }
 
+const ignore = (): undefined => undefined;
+
 async function startLeader() {
   const files = new MemoryFiles();
   const snapshots = await toPromise<Snapshots>((done) => Snapshots.open(files, done));
@@ -39,7 +41,6 @@ async function startLeader() {
     pausableMs: 0,
     configurations: { version: 8, latest: { members: [{ id: 1 }] }, through: () => [] },
   };
-  const ignore = (): undefined => undefined;
   const keeper = new SnapshotKeeper({
     self: 1,
     log: {
