@@ -80,3 +80,11 @@ test('lifting the limit of a split ends the current pause', () => {
   pacer.limitShare(1, 0);
   assert.equal(pacer.mayPropose(500), true);
 });
+
+test('a limit on the growth of the log spaces the entries, and ends with that limit', () => {
+  const pacer = new Pacer();
+  pacer.noteApplied(1_000, 1_005, SLOT_COST, 500);
+  assert.deepEqual([pacer.mayPropose(1_300), pacer.mayPropose(1_500)], [false, true]);
+  pacer.noteApplied(1_500, 1_505, SLOT_COST);
+  assert.equal(pacer.mayPropose(1_505), true);
+});

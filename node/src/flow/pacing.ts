@@ -6,7 +6,8 @@
  * writes until the follower gains on it, and raises the rate again when the reports end (`Pacer`). A follower
  * that is down or stuck reports nothing, and slows nobody.
  *
- * The replicator of a split sets the pace itself, as a share of the leader's time (`limitShare`).
+ * The replicator of a split sets the pace itself, as a share of the leader's time (`limitShare`). The
+ * log that is retained for a peer limits the pace too (`storage/snapshot/catch-up-log.ts`).
  */
 import type { ReplicaId, Slot } from '../paxos/ballot.ts';
 import {
@@ -88,14 +89,21 @@ export class Pacer {
     this.#shareUntilMs = this.#intervalAtMs + durationMs;
   }
 
-  /** Records the cost of entries that the leader has applied since `startMs`. */
-  noteApplied(startMs: number, nowMs: number, cost: number): void {
+  /**
+   * Records the cost of entries that the leader has applied since `startMs`. They must take at least
+   * `durationMsMin`, because the log has little space left.
+   */
+  noteApplied(startMs: number, nowMs: number, cost: number, durationMsMin = 0): void {
     this.#intervalCost += cost;
-    if (this.#costPerMsMax === Number.POSITIVE_INFINITY && this.#share === 1) return;
-    const dueMs = Math.max(cost / this.#costPerMsMax, this.#share < 1 ? (nowMs - startMs) / this.#share : 0);
+    if (this.#costPerMsMax === Number.POSITIVE_INFINITY && this.#share === 1 && durationMsMin === 0) return;
+    const dueMs = Math.max(
+      durationMsMin,
+      cost / this.#costPerMsMax,
+      this.#share < 1 ? (nowMs - startMs) / this.#share : 0,
+    );
     // Unused time is kept for one interval, so that writers below the limit never wait.
     const fromMs = Math.max(this.#pausedUntilMs, startMs - PACING_INTERVAL_MS);
-    const pauseMsMax = this.#share < 1 ? SPLIT_PAUSE_MS_MAX : PACING_PAUSE_MS_MAX;
+    const pauseMsMax = this.#share < 1 || durationMsMin > 0 ? SPLIT_PAUSE_MS_MAX : PACING_PAUSE_MS_MAX;
     this.#pausedUntilMs = Math.min(fromMs + dueMs, nowMs + pauseMsMax);
   }
 

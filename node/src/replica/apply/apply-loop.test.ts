@@ -33,7 +33,12 @@ function follower(batches: number, values: readonly string[], changeMs: number) 
   const loop = new ApplyLoop(
     replica.core,
     { noteApplied: () => undefined },
-    { noteApplied: () => undefined, delaysApplying: false, keptBytesMax: Infinity },
+    {
+      noteApplied: () => undefined,
+      delaysApplying: false,
+      logBytesPerMsMax: Infinity,
+      keptBytesMax: Infinity,
+    },
     {
       applier,
       pendingWrites: new PendingWrites(1),

@@ -28,7 +28,7 @@ interface AppliedListener {
   noteApplied(slot: Slot, batch: AppliedBatch, nowMs: number): void;
 }
 
-type Snapshots = Pick<SnapshotKeeper, 'noteApplied' | 'delaysApplying' | 'keptBytesMax'>;
+type Snapshots = Pick<SnapshotKeeper, 'noteApplied' | 'delaysApplying' | 'keptBytesMax' | 'logBytesPerMsMax'>;
 
 /**
  * Samples the progress of the core at least twice in every full turn: after events are processed, and after
@@ -133,7 +133,8 @@ export class ApplyLoop {
     const slot = applier.applied;
     const endMs = clock.nowMs();
     this.#msPerByte = (endMs - startMs) / Math.max(1, this.#appliedBytes);
-    pacer.noteApplied(startMs, endMs, store.work.total - startWork + this.#appliedBytes / COST_BYTES);
+    const cost = store.work.total - startWork + this.#appliedBytes / COST_BYTES;
+    pacer.noteApplied(startMs, endMs, cost, this.#appliedBytes / this.#snapshots.logBytesPerMsMax);
     observe({ kind: 'applied', slot, commands, durationMs: endMs - startMs });
     // This comes after `observe`, because observers may read the entries that the core now evicts.
     this.#core.applied(slot);

@@ -1,7 +1,7 @@
 /**
  * Decides how much log to retain for members that are away or behind. Local snapshots are small and frequent,
  * but a peer takes long to fetch and load all data. Without the log since then, it would need another snapshot,
- * and under steady writes it would never catch up.
+ * and under steady writes it would never catch up. Writes slow down as that log uses up its space.
  */
 import type { ReplicaId, Slot } from '../../paxos/ballot.ts';
 
@@ -12,6 +12,10 @@ const AWAY_SHARE = 1 / 2;
 /** A peer asks for nothing while it connects or applies entries, nor while it loads a snapshot at this rate. */
 const PAUSE_MS_MAX = 20_000;
 const LOADED_BYTES_PER_MS_MIN = 10_000;
+/** The remaining space should last for as long as writing, sending and loading the data takes at this rate. */
+const COPIED_BYTES_PER_MS = 20_000;
+/** A peer that is too slow for this rate of writes loses its snapshot instead of slowing them further. */
+const LOGGED_BYTES_PER_MS_MIN = 2_000;
 
 export interface CatchUpFacts {
   readonly nowMs: number;
@@ -20,16 +24,24 @@ export interface CatchUpFacts {
   /** The size of the log, and the space that it could still take. */
   readonly spaceBytes: number;
   readonly isMemberAway: boolean;
+  /** Only a leader knows that a peer is current. */
+  readonly stateOf: (peer: ReplicaId) => 'away' | 'behind' | 'current';
   /** Returns the size of the log from a slot on. */
   readonly bytesFrom: (slot: Slot) => number;
+}
+
+export interface CatchUpNeeds {
+  readonly retainedBytes: number;
+  /** How fast the log may grow. */
+  readonly bytesPerMsMax: number;
 }
 
 interface Request {
   /** The first slot that the peer needs. */
   readonly from: Slot;
   readonly atMs: number;
-  /** When it last asked for a piece of a snapshot, which it may still be loading. */
-  readonly pieceAtMs: number;
+  /** When it last asked for a snapshot or one of its pieces, which it may still be loading. */
+  readonly snapshotAtMs: number | undefined;
 }
 
 export class CatchUpLog {
@@ -37,25 +49,35 @@ export class CatchUpLog {
   #awayAtMs = -Infinity;
 
   noteFetch(peer: ReplicaId, from: Slot, nowMs: number): void {
-    this.#requests.set(peer, {
-      from,
-      atMs: nowMs,
-      pieceAtMs: this.#requests.get(peer)?.pieceAtMs ?? -Infinity,
-    });
+    this.#requests.set(peer, { from, atMs: nowMs, snapshotAtMs: this.#requests.get(peer)?.snapshotAtMs });
   }
 
-  notePiece(peer: ReplicaId, snapshotSlot: Slot, nowMs: number): void {
-    this.#requests.set(peer, { from: snapshotSlot + 1, atMs: nowMs, pieceAtMs: nowMs });
+  /** Records that the peer reads a snapshot of this slot, or waits for a later one. */
+  noteSnapshot(peer: ReplicaId, slot: Slot, nowMs: number): void {
+    this.#requests.set(peer, { from: slot + 1, atMs: nowMs, snapshotAtMs: nowMs });
   }
 
-  retainedBytes({ nowMs, coldBytes, spaceBytes, isMemberAway, bytesFrom }: CatchUpFacts): number {
+  review({ nowMs, coldBytes, spaceBytes, isMemberAway, stateOf, bytesFrom }: CatchUpFacts): CatchUpNeeds {
     if (isMemberAway) this.#awayAtMs = nowMs;
+    const bytesMax = SPACE_SHARE * spaceBytes;
     let bytes = nowMs - this.#awayAtMs <= PAUSE_MS_MAX ? AWAY_SHARE * coldBytes : 0;
-    for (const [peer, { from, atMs, pieceAtMs }] of this.#requests) {
-      const busyUntilMs = Math.max(atMs, pieceAtMs + coldBytes / LOADED_BYTES_PER_MS_MIN);
-      if (coldBytes === 0 || nowMs > busyUntilMs + PAUSE_MS_MAX) this.#requests.delete(peer);
-      else bytes = Math.max(bytes, bytesFrom(from));
+    let roomBytes = Infinity;
+    for (const [peer, { from, atMs, snapshotAtMs }] of this.#requests) {
+      const loadedAtMs = (snapshotAtMs ?? -Infinity) + coldBytes / LOADED_BYTES_PER_MS_MIN;
+      const state = stateOf(peer);
+      if (coldBytes === 0 || state === 'current' || nowMs > Math.max(atMs, loadedAtMs) + PAUSE_MS_MAX) {
+        this.#requests.delete(peer);
+        continue;
+      }
+      const neededBytes = bytesFrom(from);
+      bytes = Math.max(bytes, neededBytes);
+      if (snapshotAtMs !== undefined && state === 'behind')
+        roomBytes = Math.min(roomBytes, bytesMax - neededBytes);
     }
-    return Math.min(bytes, SPACE_SHARE * spaceBytes);
+    const durationMs = Math.max(PAUSE_MS_MAX, coldBytes / COPIED_BYTES_PER_MS);
+    return {
+      retainedBytes: Math.min(bytes, bytesMax),
+      bytesPerMsMax: Math.max(LOGGED_BYTES_PER_MS_MIN, roomBytes / durationMs),
+    };
   }
 }

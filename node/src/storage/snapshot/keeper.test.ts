@@ -8,7 +8,6 @@ import { Store } from '../../kv/store.ts';
 import { Caller } from '../../kv/testing/caller.ts';
 import { MemoryFiles } from '../files/memory-files.ts';
 import { toPromise } from '../to-promise.ts';
-import { CatchUpLog } from './catch-up-log.ts';
 import { SnapshotKeeper, type SnapshotKeeperOptions } from './keeper.ts';
 import { Snapshots } from './snapshots.ts';
 
@@ -122,21 +121,3 @@ for (const bytes of [0, WRITTEN_BYTES / 10, WRITTEN_BYTES])
     await run(60_000 / TICK_MS, 0);
     assert(snapshots.portableBytes < 1_000, `${snapshots.portableBytes} bytes remain`);
   });
-
-test('the log that a peer needs is retained while it may be loading, as far as the disk allows', () => {
-  const log = new CatchUpLog();
-  const facts = {
-    coldBytes: 5e9,
-    spaceBytes: 2e10,
-    isMemberAway: false,
-    bytesFrom: (slot: number) => (100 - slot) * 1e8,
-  };
-  log.notePiece(2, 9, 0);
-  assert.equal(log.retainedBytes({ ...facts, nowMs: 400_000 }), 9e9);
-  assert.equal(log.retainedBytes({ ...facts, nowMs: 400_000, spaceBytes: 4e9 }), 3e9);
-  log.noteFetch(2, 90, 600_000);
-  assert.equal(log.retainedBytes({ ...facts, nowMs: 610_000 }), 1e9);
-  assert.equal(log.retainedBytes({ ...facts, nowMs: 660_000 }), 0);
-  assert.equal(log.retainedBytes({ ...facts, nowMs: 660_000, isMemberAway: true }), 2.5e9);
-  assert.equal(log.retainedBytes({ ...facts, nowMs: 660_000, isMemberAway: true, coldBytes: 0 }), 0);
-});

@@ -24,7 +24,7 @@ import {
   SNAPSHOT_PIECE_BYTES,
   SNAPSHOT_POSTPONED_BYTES_MAX,
 } from './limits.ts';
-import { CatchUpLog } from './catch-up-log.ts';
+import { CatchUpLog, type CatchUpNeeds } from './catch-up-log.ts';
 import { LogRetention, type RetentionLimits } from './log-retention.ts';
 import type { SnapshotParts } from './parts.ts';
 import { SnapshotFetcher, type SnapshotInstaller } from './fetcher.ts';
@@ -98,6 +98,7 @@ export class SnapshotKeeper {
   /** The peers that wait for a portable snapshot. */
   readonly #waiting = new Set<ReplicaId>();
   readonly #catchUpLog = new CatchUpLog();
+  #catchUpNeeds: CatchUpNeeds = { retainedBytes: 0, bytesPerMsMax: Infinity };
   /** When to see again whether peers still need what has been kept for them. */
   #reviewAtMs = Infinity;
 
@@ -167,6 +168,11 @@ export class SnapshotKeeper {
     return memory.copiesBytes + Math.max(0, memory.dataBytes - applier.store.quota.usedBytes);
   }
 
+  /** How fast the log may grow, so that it has room while a peer catches up from a snapshot. */
+  get logBytesPerMsMax(): number {
+    return this.#catchUpNeeds.bytesPerMsMax;
+  }
+
   /** Records that an entry of this size and work has been applied. */
   noteApplied(bytes: number, work: number): void {
     this.#taker.noteApplied(bytes, work);
@@ -186,8 +192,7 @@ export class SnapshotKeeper {
   }
 
   receive(peer: ReplicaId, message: SnapshotMessage): void {
-    if (message.kind === 'snapshotFetch')
-      this.#catchUpLog.notePiece(peer, message.slot, this.#options.clock.nowMs());
+    if (message.kind === 'snapshotFetch') this.#noteSnapshotUse(peer, message.slot);
     if (message.kind === 'snapshotFetch') this.#server.serve(peer, message);
     else if (message.kind === 'snapshotOffer') this.#fetcher.receiveOffer(peer, message);
     else this.#fetcher.receivePiece(peer, message);
@@ -211,13 +216,21 @@ export class SnapshotKeeper {
   offer(peer: ReplicaId, from: Slot): boolean {
     const { core, snapshots, log, self } = this.#options;
     // Peers that keep failing must not hold an older snapshot, and the log after it, until the disk is full.
-    if (this.#server.offer(peer, from) || (!log.full && this.#server.offerHeld(peer, from))) return true;
-    if ((snapshots.newest?.slot ?? 0) < from) return false;
+    if (this.#server.offer(peer, from, !log.full)) return true;
+    const slot = snapshots.newest?.slot ?? 0;
+    if (slot < from) return false;
     // A new replica asks all members, and only one of them should copy all of its data.
     if ((core.leader ?? self) !== self) return true;
     this.#waiting.add(peer);
     this.#taker.requirePortable(from);
+    this.#noteSnapshotUse(peer, slot);
     return true;
+  }
+
+  #noteSnapshotUse(peer: ReplicaId, slot: Slot): void {
+    const nowMs = this.#options.clock.nowMs();
+    this.#catchUpLog.noteSnapshot(peer, slot, nowMs);
+    if (referredBytes(this.#options) > 0) this.#reviewAtMs = Math.min(this.#reviewAtMs, nowMs + REVIEW_MS);
   }
 
   #taken(slot: Slot): void {
@@ -253,26 +266,32 @@ export class SnapshotKeeper {
 
   /** Removes the log segments and the older snapshots that the newest durable snapshot has made obsolete. */
   #compact(): void {
-    const { snapshots, clock } = this.#options;
+    const { snapshots, log, clock } = this.#options;
     const newest = snapshots.newest?.slot ?? 0;
-    const held = this.#server.heldSlot();
+    // The transfer of cold data is long, so a slow peer would otherwise stop the writes for as long.
+    const held = log.full && referredBytes(this.#options) > 0 ? undefined : this.#server.heldSlot();
+    this.#catchUpNeeds = this.#reviewCatchUp();
     // A peer that is fetching an older snapshot also needs the log after that snapshot.
     this.#trimLog(Math.min(newest, held ?? newest));
     snapshots.removeOlder(held, (error) => {
       if (error !== undefined) this.#failed('removing a snapshot', error);
     });
-    const isKeeping = snapshots.hasLargeOlder || this.#catchUpBytes() > 0;
+    const isKeeping = snapshots.hasLargeOlder || this.#catchUpNeeds.retainedBytes > 0;
     this.#reviewAtMs = isKeeping ? clock.nowMs() + REVIEW_MS : Infinity;
   }
 
-  #catchUpBytes(): number {
+  #reviewCatchUp(): CatchUpNeeds {
     const { log, core, connected, clock, self } = this.#options;
-    return this.#catchUpLog.retainedBytes({
+    return this.#catchUpLog.review({
       nowMs: clock.nowMs(),
       coldBytes: referredBytes(this.#options),
       spaceBytes: log.bytes + log.spareBytes,
       isMemberAway:
         core.configurations.latest?.members.some(({ id }) => id !== self && !connected.has(id)) === true,
+      stateOf: (peer) => {
+        if (!connected.has(peer)) return 'away';
+        return core.leadership?.progressOf(peer)?.streaming === true ? 'current' : 'behind';
+      },
       bytesFrom: (slot) => log.removable(slot - 1, 0).reduce((rest, { bytes }) => rest - bytes, log.bytes),
     });
   }
@@ -281,7 +300,7 @@ export class SnapshotKeeper {
     const { log, sizes } = this.#options;
     // A full disk retains nothing: a lagging peer can use the snapshot, but this replica needs space to
     // continue.
-    const retainedBytes = log.full ? 0 : Math.max(sizes.logRetainedBytes, this.#catchUpBytes());
+    const retainedBytes = log.full ? 0 : Math.max(sizes.logRetainedBytes, this.#catchUpNeeds.retainedBytes);
     const limits = log.full ? { ...this.#retentionLimits, spareBytes: 0 } : this.#retentionLimits;
     const removable = log.removable(through, retainedBytes);
     const keptFrom = this.retention.review({ firstSlot: log.firstSlot, removable }, limits);

@@ -35,7 +35,7 @@ export interface SnapshotParts extends CopyLimits {
   readonly log: Pick<WriteAheadLog, 'full' | 'holdBack' | 'spareBytes'>;
   readonly snapshots: Snapshots;
   readonly applier: AppliedState;
-  readonly core: Pick<Paxos, 'role' | 'leader' | 'chosen' | 'configurations' | 'pausableMs'>;
+  readonly core: Pick<Paxos, 'role' | 'leader' | 'leadership' | 'chosen' | 'configurations' | 'pausableMs'>;
   readonly outbox: SnapshotOutbox;
   readonly clock: { nowMs(): number };
   readonly observe: Observer;

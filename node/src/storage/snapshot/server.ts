@@ -58,21 +58,16 @@ export class SnapshotServer {
     this.#pieceBytes = pieceBytes;
   }
 
-  /** Offers the peer the newest snapshot, if that is portable and covers the slot `from`. Returns whether it is. */
-  offer(peer: ReplicaId, from: Slot): boolean {
-    const { newest } = this.#parts.snapshots;
-    if (newest === undefined || newest.slot < from || newest.runs !== undefined) return false;
-    const { slot, bytes } = newest;
-    this.#parts.outbox.send(peer, { kind: 'snapshotOffer', slot, bytes });
-    return true;
-  }
-
-  /** Like `offer`, for the older snapshot that a peer is reading. Taking another would displace that one. */
-  offerHeld(peer: ReplicaId, from: Slot): boolean {
-    const held = this.#parts.snapshots.at(this.heldSlot() ?? 0);
-    if (held === undefined || held.slot < from || this.#parts.snapshots.newest?.runs === undefined)
-      return false;
-    this.#parts.outbox.send(peer, { kind: 'snapshotOffer', slot: held.slot, bytes: held.bytes });
+  /**
+   * Offers the peer a portable snapshot that covers the slot `from`, and returns false if there is none. In place
+   * of a local one, it may offer the older one that a peer is reading, which a new one would displace.
+   */
+  offer(peer: ReplicaId, from: Slot, mayBeOlder = false): boolean {
+    const { snapshots, outbox } = this.#parts;
+    const { newest } = snapshots;
+    const offered = newest?.runs !== undefined && mayBeOlder ? snapshots.at(this.heldSlot() ?? 0) : newest;
+    if (offered === undefined || offered.slot < from || offered.runs !== undefined) return false;
+    outbox.send(peer, { kind: 'snapshotOffer', slot: offered.slot, bytes: offered.bytes });
     return true;
   }
 
@@ -86,10 +81,7 @@ export class SnapshotServer {
 
   /** Whether a peer is reading the newest snapshot. */
   get isNewestRead(): boolean {
-    const { core, snapshots } = this.#parts;
-    for (const { slot, requestedAtMs } of this.#readers.values())
-      if (slot === snapshots.newest?.slot && core.pausableMs - requestedAtMs <= SNAPSHOT_HOLD_MS) return true;
-    return false;
+    return this.#readers.size > 0 && this.#readSlots().includes(this.#parts.snapshots.newest?.slot ?? 0);
   }
 
   serve(peer: ReplicaId, fetch: SnapshotFetch): void {
@@ -108,16 +100,19 @@ export class SnapshotServer {
    * several older ones, it is the newest of them.
    */
   heldSlot(): Slot | undefined {
-    const { core, snapshots } = this.#parts;
-    const nowMs = core.pausableMs;
-    let held: Slot | undefined;
-    for (const [peer, { slot, requestedAtMs }] of this.#readers) {
+    const { snapshots } = this.#parts;
+    const older = this.#readSlots().filter(
+      (slot) => snapshots.at(slot) !== undefined && slot !== snapshots.newest?.slot,
+    );
+    return older.length === 0 ? undefined : Math.max(...older);
+  }
+
+  /** Returns the slots of the snapshots that peers are reading, and forgets the peers that have stopped. */
+  #readSlots(): Slot[] {
+    const nowMs = this.#parts.core.pausableMs;
+    for (const [peer, { requestedAtMs }] of this.#readers)
       if (nowMs - requestedAtMs > SNAPSHOT_HOLD_MS) this.#readers.delete(peer);
-      else if (snapshots.at(slot) !== undefined && slot !== snapshots.newest?.slot) {
-        held = Math.max(held ?? 0, slot);
-      }
-    }
-    return held;
+    return Array.from(this.#readers.values(), ({ slot }) => slot);
   }
 
   #readerOf(peer: ReplicaId, slot: Slot): Reader {

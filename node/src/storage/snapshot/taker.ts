@@ -265,9 +265,10 @@ export class SnapshotTaker {
   takeIfDue(nowMs: number, isNewestRead = false): void {
     if (this.#requests.length > 0) this.#answerRequests();
     const freedBytes = isNewestRead ? 0 : obsoleteBytes(this.#parts, this.#copiedBytes);
-    const progress = this.#progress(nowMs, freedBytes);
+    const nextBytes = nextSnapshotBytes(this.#parts);
+    const progress = this.#progress(nowMs, nextBytes, freedBytes);
     const isDue = progress > 1;
-    this.#reserveSpace();
+    this.#reserveSpace(nextBytes + SNAPSHOT_MARGIN_BYTES);
     const needsSpace = this.#parts.log.full && this.#grownBytes + freedBytes > 0;
     const isForPeer = this.#parts.applier.applied >= (this.#portableSlot ?? Infinity);
     const isRequired = isForPeer || this.#isRequired();
@@ -275,8 +276,9 @@ export class SnapshotTaker {
     if (this.#current !== undefined || nowMs < this.#notBeforeMs || this.#parts.applier.isWithinSlot) return;
     if (needsSpace) this.#notBeforeMs = nowMs + SNAPSHOT_SPACE_RETRY_MS;
     if (isForPeer || freedBytes > 0) this.#parts.snapshots.markOutdated();
-    // A portable snapshot may not fit on the disk, and must not hold up the local ones that free space.
-    const isPortable = referredBytes(this.#parts) === 0 || (isForPeer && this.#failuresInRow % 2 === 0);
+    // A portable snapshot may not fit on the disk, so after a failure, a local one may free space first.
+    const isLocalsTurn = this.#failuresInRow % 2 === 1;
+    const isPortable = referredBytes(this.#parts) === 0 || (isForPeer && !isLocalsTurn);
     this.#take(nowMs, isDue && progress < 1 + LATE_SHARE, isPortable);
   }
 
@@ -285,29 +287,26 @@ export class SnapshotTaker {
    * covers its unwritten remainder, less the size of its predecessor, which is then deleted. With cold
    * values, the disk must also have room for one portable snapshot, unless it holds one.
    */
-  #reserveSpace(): void {
+  #reserveSpace(nextBytes: number): void {
     const { applier, log, snapshots } = this.#parts;
     const current = this.#current;
     const wholeBytes = applier.store.quota.usedBytes + SNAPSHOT_MARGIN_BYTES;
-    const nextBytes = nextSnapshotBytes(this.#parts) + SNAPSHOT_MARGIN_BYTES;
     const missingBytes = current === undefined ? 0 : nextBytes - current.writer.bytes;
     const freedBytes = current === undefined ? 0 : (snapshots.newest?.bytes ?? 0);
-    const portableBytes = snapshots.portableBytes + (current?.runs === undefined ? this.writtenBytes : 0);
+    const writtenBytes = current?.runs === undefined ? this.writtenBytes : 0;
+    const peerBytes = wholeBytes > nextBytes ? wholeBytes - snapshots.portableBytes - writtenBytes : 0;
     if (!log.full) this.#triedDataBytes = Infinity;
     const wasTried = wholeBytes >= this.#triedDataBytes;
     const isIdle = current === undefined && (wasTried || this.#grownBytes === 0);
-    log.holdBack(
-      Math.max(nextBytes + Math.max(0, missingBytes - freedBytes), wholeBytes - portableBytes),
-      isIdle,
-    );
+    log.holdBack(Math.max(nextBytes + Math.max(0, missingBytes - freedBytes), peerBytes), isIdle);
   }
 
   /** Returns how much of the interval has passed, in bytes or in work. A snapshot is due above 1. */
-  #progress(nowMs: number, freedBytes: number): number {
+  #progress(nowMs: number, nextBytes: number, freedBytes: number): number {
     const { applier, snapshots } = this.#parts;
     // Cap the interval at the newest snapshot's size. Otherwise, if every write added data, the log would
     // never outgrow the data and no snapshot would become due.
-    const snapshotBytes = Math.min(nextSnapshotBytes(this.#parts), snapshots.newest?.bytes ?? 0);
+    const snapshotBytes = Math.min(nextBytes, snapshots.newest?.bytes ?? 0);
     const dueBytes = Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs));
     const dueWork = Math.max(SNAPSHOT_EVERY_WORK_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_WORK);
     // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
