@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import type { RunFile, RunFiles } from '../../src/kv/heap/cold/run.ts';
 import { lastRunSerial, runName } from '../../src/storage/cold/run-name.ts';
 import type { Random } from '../random.ts';
+import type { DiskMoment } from '../runtime/crash-points.ts';
 import type { Process } from '../runtime/process.ts';
 import type { Change } from './directory.ts';
 import type { Disk } from './disk.ts';
@@ -28,7 +29,7 @@ export class SimulatedRuns implements RunFiles {
   create(isScratch: boolean): RunFile {
     this.#lastSerial += 1;
     const inode = new Inode();
-    if (!isScratch) this.#change({ kind: 'create', name: runName(this.#lastSerial), inode });
+    if (!isScratch) this.#change({ kind: 'create', name: runName(this.#lastSerial), inode }, 'run created');
     return this.#file(this.#lastSerial, inode, isScratch);
   }
 
@@ -47,7 +48,7 @@ export class SimulatedRuns implements RunFiles {
         if (bytes.length > disk.capacityBytes - disk.usedBytes || this.#random.chance(REFUSAL_CHANCE))
           return false;
         inode.write(inode.size, [bytes], Infinity);
-        if (disk.trigger !== undefined) this.#after('access', () => disk.trigger?.note('written'));
+        this.#note('run written');
         return true;
       },
       seal: () => undefined,
@@ -55,7 +56,7 @@ export class SimulatedRuns implements RunFiles {
         if (inode.unsyncedBytes === 0) return done();
         this.#after('sync', () => {
           inode.sync();
-          disk.trigger?.note('synced');
+          disk.trigger?.note('run synced');
           this.#process.run(done);
         });
       },
@@ -72,7 +73,8 @@ export class SimulatedRuns implements RunFiles {
       remove: () => {
         assert(!isRemoved, 'runs-outlive-readers: a run is removed once');
         isRemoved = true;
-        if (!isScratch) this.#after('access', () => this.#change({ kind: 'unlink', name: runName(serial) }));
+        if (!isScratch)
+          this.#after('access', () => this.#change({ kind: 'unlink', name: runName(serial) }, 'run removed'));
       },
     };
   }
@@ -83,10 +85,17 @@ export class SimulatedRuns implements RunFiles {
     });
   }
 
-  #change(change: Change): void {
+  #change(change: Change, moment: DiskMoment): void {
     if (this.#process.ended) return;
     const { directory } = this.#disk;
     directory.begin(change);
     assert(directory.finish(change) === undefined, 'runs-outlive-readers: each run has a file of its own');
+    this.#note(moment);
+  }
+
+  /** A crash must not come in the middle of a command, so it follows the turn. */
+  #note(moment: DiskMoment): void {
+    const disk = this.#disk;
+    if (disk.trigger !== undefined) this.#process.after(0, () => disk.trigger?.note(moment));
   }
 }

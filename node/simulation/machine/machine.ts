@@ -31,7 +31,7 @@ import { WatchHub } from '../../src/watch/watch-hub.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import type { CrashKind, Disk } from '../disk/disk.ts';
-import { type Moment, sentKind, Trigger } from '../runtime/crash-points.ts';
+import { isOnDisk, type Moment, sentKind, Trigger } from '../runtime/crash-points.ts';
 import { joined, type Network } from '../network/network.ts';
 import { SimulatedLivenessThread } from './liveness-thread.ts';
 import { Process } from '../runtime/process.ts';
@@ -54,8 +54,8 @@ const SAFE_QUOTA_FACTORS = [0.75, 1, 2, 4];
 /** With the smaller one, a replica near its quota frees its data before it loads the snapshot of a peer. */
 const COPIES_BYTES_CHOICES = [64, 2 ** 28];
 
-/** The memory in which a process keeps values. The rest goes to disk, whatever the quota is. */
-const HOT_BYTES_CHOICES = [0, 0, 2 ** 16, 2 ** 32];
+/** A process moves values to disk beyond a random share of one of these sizes, whatever the quota is. */
+const HOT_BYTES_MAX_CHOICES = [0, 2 ** 12, 2 ** 16, 2 ** 32];
 
 export interface MachineOwner {
   readonly options: ClusterOptions;
@@ -288,7 +288,7 @@ export class Machine {
 
   /** Calls `crash` when the current process reaches that moment. No later frame of the same turn is sent. */
   crashAt(moment: Moment, crash: () => void): void {
-    if (moment.kind === 'written' || moment.kind === 'synced') {
+    if (isOnDisk(moment)) {
       this.disk.trigger = new Trigger(moment, crash);
       return;
     }
@@ -374,7 +374,10 @@ export class Machine {
   }
 
   #chooseColdTier(process: Process, random: Random): ColdTier {
-    return tinyTier(random.pick(HOT_BYTES_CHOICES), new SimulatedRuns(this.disk, process, random));
+    return tinyTier(
+      Math.floor(random.next() * random.pick(HOT_BYTES_MAX_CHOICES)),
+      new SimulatedRuns(this.disk, process, random),
+    );
   }
 
   /** What the replica reports in its hello. */

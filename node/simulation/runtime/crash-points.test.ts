@@ -33,6 +33,6 @@ test('a trigger lets so many pass, and calls once', () => {
 
 test('every kind of moment is drawn', () => {
   const random = new Random(1);
-  const kinds = new Set(Array.from({ length: 200 }, () => drawMoment(random).kind));
-  assert.equal(kinds.size, 8);
+  const kinds = new Set(Array.from({ length: 500 }, () => drawMoment(random).kind));
+  assert.equal(kinds.size, 12);
 });

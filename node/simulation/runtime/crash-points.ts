@@ -16,7 +16,11 @@ const FRAMES = new Map([
 ] as const);
 
 export type SentKind = typeof FRAMES extends Map<number, infer Kind> ? Kind : never;
-export type DiskMoment = 'written' | 'synced';
+/** The steps in the life of a file with cold values. */
+const RUN_MOMENTS = ['run created', 'run written', 'run synced', 'run removed'] as const;
+const DISK_MOMENTS = ['written', 'synced', ...RUN_MOMENTS] as const;
+
+export type DiskMoment = (typeof DISK_MOMENTS)[number];
 export type MomentKind = SentKind | DiskMoment;
 
 export interface Moment {
@@ -40,9 +44,15 @@ export function drawMoment(random: Random): Moment {
     'heartbeatReply',
     'written',
     'synced',
+    random.pick(RUN_MOMENTS),
+    random.pick(RUN_MOMENTS),
   ] as const);
   const rare = kind === 'prepare' || kind === 'promise';
   return { kind, after: rare ? 0 : random.integer(0, random.pick([0, 5, 50])) };
+}
+
+export function isOnDisk({ kind }: Moment): boolean {
+  return DISK_MOMENTS.some((each) => each === kind);
 }
 
 /** Undefined for frames that claim nothing about the disk. */
