@@ -1,9 +1,19 @@
 /** Real replicas whose data exceeds their memory. */
 import assert from 'node:assert/strict';
-import { closeSync, existsSync, openSync, readdirSync, statSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
+import { THOROUGH_ONLY } from '../../node/lib/testing/thorough.ts';
 import { temporaryDirectory } from '../../node/src/storage/testing/temporary-directory.ts';
 import { addressesFor, paxosctl, paxosctlAt, succeeded } from '../testing/paxosctl.ts';
 import { RealCluster } from '../testing/real-cluster.ts';
@@ -157,4 +167,22 @@ test('the data must fit in memory until the cluster has version 8', async (t) =>
   assert.equal(await enqueue(port), "-OOM command not allowed when used memory > 'maxmemory'.\r\n");
   assert.match(await askOnce(port, 'INFO', 'memory'), /^data_quota_volume:0\r/m);
   assert.deepEqual(filesIn(cluster.directoryOf(0), 'cold'), []);
+});
+
+test('a replica with a damaged run is replaced while the others serve all data', THOROUGH_ONLY, async (t) => {
+  const { cluster, directory } = await filled(t, 3);
+  damage(filesIn(directory, 'cold')[0]);
+  assert.equal(await askOnce(cluster.address(0).redisPort, 'LINDEX', 'jobs', '0').catch(() => ''), '');
+  await cluster.ended(0);
+  cluster.restart(0);
+  assert.equal(await cluster.ended(0), 'exit code 3');
+  await cluster.ready(1, 2);
+  await assertJobs(cluster.address(1).redisPort);
+  rmSync(directory, { recursive: true });
+  cluster.restart(0);
+  const heal = async () => (await paxosctlAt(cluster, cluster.indexes, ['heal', '--wait=30s'])).code === 0;
+  await eventually('the new replica votes', heal, 120_000);
+  await cluster.allReady();
+  await assertJobs(cluster.address(0).redisPort);
+  succeeded(await paxosctlAt(cluster, cluster.indexes, ['verify']));
 });

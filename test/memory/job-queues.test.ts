@@ -17,7 +17,7 @@ import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
 
 const MIB = 1024 * 1024;
 const LIMIT_MIB = Number(process.env['PAXOSKV_TEST_BACKLOG_LIMIT_MIB'] ?? 256);
-const VOLUME_MIB = Number(process.env['PAXOSKV_TEST_VOLUME_MIB'] ?? 4_096);
+const VOLUME_MIB = Number(process.env['PAXOSKV_TEST_VOLUME_MIB'] ?? 2_048);
 const SIDEKIQ_MIB = Number(process.env['PAXOSKV_TEST_SIDEKIQ_MIB'] ?? 400);
 const BULLMQ_JOBS = Number(process.env['PAXOSKV_TEST_BULLMQ_JOBS'] ?? 40_000);
 /** Only a failing run reaches this timeout. */
@@ -25,6 +25,8 @@ const WAIT_MS_MAX = 1_800_000;
 const SPACE_RETURN_MS_MAX = 60_000;
 /** The keys that a library leaves behind, such as BullMQ's events, may stay on disk. */
 const REMAINING_SHARE_MAX = 1 / 20;
+/** Besides those keys, a volume keeps a snapshot, the log since then, and spare segments. */
+const REMAINING_VOLUME_BYTES_MAX = 512 * MIB;
 
 interface Backlog extends QueueLibrary {
   readonly name: string;
@@ -132,7 +134,10 @@ async function passBacklog(t: TestContext, cluster: LimitedCluster, backlog: Bac
 
   await timed(cluster, `drain of ${queue.backlog} jobs`, () => queue.drain());
   const hasReturned = async () =>
-    Math.max(...(await figures(cluster, 'data_cold_files'))) < bytes * REMAINING_SHARE_MAX;
+    Math.max(...(await figures(cluster, 'data_cold_files'))) < bytes * REMAINING_SHARE_MAX &&
+    cluster.volumes.every(
+      ({ usedBytes }) => usedBytes < REMAINING_VOLUME_BYTES_MAX + bytes * REMAINING_SHARE_MAX,
+    );
   await timed(cluster, 'return of the space', () =>
     until(cluster, 'the space has returned', hasReturned, SPACE_RETURN_MS_MAX),
   );
@@ -156,7 +161,7 @@ for (const backlog of BACKLOGS) {
     const program = buildProgram();
     const cluster = new LimitedCluster();
     t.after(() => cluster.end().finally(() => rmSync(program, { recursive: true })));
-    await cluster.start(program, LIMIT_MIB * MIB, { volumeBytes: VOLUME_MIB * MIB });
+    await cluster.start(program, LIMIT_MIB * MIB, { volumeBytes: VOLUME_MIB * MIB, hasVolumes: true });
     // The exit of a replica explains any other failure.
     await passBacklog(t, cluster, backlog).finally(() => cluster.assertAlive());
   });

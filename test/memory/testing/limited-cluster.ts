@@ -11,6 +11,7 @@ import type { Addresses } from '../../../node/src/paxos/configuration.ts';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
 import { replicaArguments, WatchedReplica } from '../../testing/watched-replica.ts';
 import { MemoryCgroup } from './cgroup.ts';
+import { Volume } from './volume.ts';
 
 const ROOT = path.join(import.meta.dirname, '../../..');
 const LAUNCHER = path.join(import.meta.dirname, 'plain-launcher.ts');
@@ -39,6 +40,8 @@ interface Choices {
   readonly reservedBytes?: number | undefined;
   /** By default, the data must fit in memory. */
   readonly volumeBytes?: number;
+  /** Gives each replica a file system of that size, instead of only stating it. */
+  readonly hasVolumes?: boolean;
   readonly replicas?: number;
   /** Fills the data directories before the replicas start. It gets their options for `paxosctl seed`. */
   readonly seed?: (directoryOptions: string[], addresses: readonly Addresses[]) => Promise<unknown>;
@@ -46,6 +49,7 @@ interface Choices {
 
 export class LimitedCluster {
   readonly replicas: LimitedReplica[] = [];
+  readonly volumes: Volume[] = [];
   readonly #directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-memory-'));
   readonly #sampler = setInterval(() => {
     for (const replica of this.replicas)
@@ -56,12 +60,14 @@ export class LimitedCluster {
   async start(
     program: string,
     limitBytes: number,
-    { reservedBytes, volumeBytes = 0, replicas = REPLICAS, seed }: Choices = {},
+    { reservedBytes, volumeBytes = 0, hasVolumes = false, replicas = REPLICAS, seed }: Choices = {},
   ): Promise<void> {
     const portBase = await freePortBase(replicas);
     const all = Array.from({ length: replicas }, (_, index) => addressesOf(portBase, index));
     await seed?.(directoryArguments(this.#directory, portBase, replicas), all);
     for (const [index, addresses] of all.entries()) {
+      if (hasVolumes)
+        this.volumes.push(new Volume(path.join(this.#directory, `volume-${index}`), volumeBytes));
       const group = new MemoryCgroup(`paxoskv-${process.pid}-${addresses.redisPort}`, limitBytes);
       if (reservedBytes !== undefined) group.reserve(reservedBytes);
       const command = group.enclose([
@@ -70,7 +76,7 @@ export class LimitedCluster {
         ...replicaArguments(this.#directoryOf(index), addresses),
         `--peers=${all.map(({ host, peerPort }) => `${host}:${peerPort}`).join(',')}`,
         '--log-format=json',
-        `--volume-size=${volumeBytes}`,
+        ...(hasVolumes ? [] : [`--volume-size=${volumeBytes}`]),
       ]);
       const child = new WatchedReplica();
       child.start([LAUNCHER, ...command]);
@@ -107,10 +113,11 @@ export class LimitedCluster {
       await eventually('the children of the replica have exited', () => group.isEmpty);
       group.remove();
     }
+    for (const volume of this.volumes.splice(0)) volume.unmount();
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
   #directoryOf(index: number): string {
-    return path.join(this.#directory, `replica-${index}`);
+    return path.join(this.volumes[index]?.directory ?? this.#directory, `replica-${index}`);
   }
 }
