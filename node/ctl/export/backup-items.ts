@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { elementPlaces } from '../../src/kv/pages/collection-value.ts';
 import type { DatabaseHeader } from '../../src/kv/database/database-view.ts';
 import type { OpenSequence } from '../../src/kv/dump/stored-value.ts';
-import { ColdTier } from '../../src/kv/heap/cold/cold-tier.ts';
 import type { LocatedRecord, RecordImage } from '../../src/kv/heap/key-record.ts';
 import { itemsOfDatabase, keyItem, libraryItems, type StoredKey } from '../../src/kv/rdb-items.ts';
 import type { DefinitionImage } from '../../src/kv/state/definitions.ts';
@@ -63,7 +62,7 @@ class ItemCollector extends StoreRestorer {
   #database = 0;
 
   constructor({ applier, store }: SnapshotHeader, indexes: IndexCollector) {
-    super(new Store(undefined, undefined, new ColdTier(scratchTier(tmpdir()).files, VALUE_MEMORY)));
+    super(new Store(undefined, undefined, scratchTier(tmpdir(), VALUE_MEMORY)));
     this.store.state.restoreCounters(store.revision, store.createSequence);
     this.#atMs = applier.replication?.data.timeMs ?? applier.stampMs;
     this.#indexes = indexes;

@@ -11,7 +11,10 @@ import { runName } from '../../src/storage/cold/run-name.ts';
 const REMEDY = 'set TMPDIR to a directory on another disk';
 
 /** The files have no name, so the directory stays as empty as it was. */
-export function scratchTier(directory: string): ColdTier {
+export function scratchTier(
+  directory: string,
+  memory: { readonly dataBytes: number } = memoryBudget({ memoryBytes: memoryLimitBytes() }),
+): ColdTier {
   let hasWarned = false;
   const warn = ({ message }: Error): void => {
     if (!hasWarned)
@@ -26,7 +29,7 @@ export function scratchTier(directory: string): ColdTier {
   const failed = (serial: number, { message }: Error): never => damaged(serial, message);
   const runs = new DiskRuns(directory, { refused: warn, damaged, failed });
   const files = { create: () => runs.create(true), open: (serial: number) => runs.open(serial) };
-  return new ColdTier(files, memoryBudget({ memoryBytes: memoryLimitBytes() }));
+  return new ColdTier(files, memory);
 }
 
 /** The runs beside a local snapshot. They are held for ever, so they are only read. */

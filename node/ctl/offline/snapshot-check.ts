@@ -2,8 +2,7 @@
 import { type SnapshotSummary, SnapshotVerifier } from '../../src/storage/snapshot/format/snapshot.ts';
 import { Corruption } from '../../lib/errors.ts';
 import { runName } from '../../src/storage/cold/run-name.ts';
-import { RunVerifier } from '../../src/storage/cold/run-verifier.ts';
-import { isMissing } from '../../src/storage/failures.ts';
+import { openFailure, RunVerifier } from '../../src/storage/cold/run-verifier.ts';
 import { toPromise } from '../../src/storage/to-promise.ts';
 import type { File, Files } from '../../src/storage/files/files.ts';
 import type { Verifier } from '../../src/storage/snapshot/file-check.ts';
@@ -44,9 +43,7 @@ async function checkRun(files: Files, name: string, verifier: RunVerifier): Prom
   } catch (cause) {
     if (cause instanceof Corruption)
       throw new Corruption(`its file ${name} is damaged: ${cause.message}`, { cause });
-    throw isMissing(cause as Error)
-      ? new Corruption(`its file ${name} is missing or damaged`, { cause })
-      : cause;
+    throw openFailure(name, cause as Error);
   }
 }
 

@@ -3,10 +3,8 @@ import { statfsSync, statSync } from 'node:fs';
 import { refused } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { memoryBudget } from '../../lib/memory/budget.ts';
+import { QUOTA_OVERSHOOT } from '../../src/kv/state/data-ceilings.ts';
 import { quotaOfVolume } from '../../src/storage/cold/volume-quota.ts';
-
-/** A full primary exceeds its quota slightly, and a standby of the same size must be able to copy it. */
-const QUOTA_OVERSHOOT = 5 / 4;
 
 /** Throws `CommandFailure`. */
 export function requireMemory(dataBytes: number, memoryBytes: number): void {
@@ -25,6 +23,7 @@ export function requireDiskSpace(
   directories: readonly string[],
   memoryBytes: number,
 ): void {
+  // A full primary exceeds its quota slightly, and a standby of the same size must be able to copy it.
   const fitsInMemory = dataBytes <= QUOTA_OVERSHOOT * memoryBudget({ memoryBytes }).dataBytes;
   for (const directory of directories) {
     const copies = directories.filter((other) => statSync(other).dev === statSync(directory).dev).length;

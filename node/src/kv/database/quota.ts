@@ -3,7 +3,7 @@ import type { ErrorReply } from '../../../lib/redis/reply.ts';
 import { OUT_OF_MEMORY, TOO_MANY_KEYS, VOLUME_FULL } from '../error-replies.ts';
 import type { Ceiling } from '../keyspace/data-rules.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { ceilingBytes } from '../state/data-ceilings.ts';
+import { ceilingBytes, QUOTA_OVERSHOOT } from '../state/data-ceilings.ts';
 import type { DefinitionKind } from '../state/definitions.ts';
 import { databaseQuotaBytes, evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
 import { configuredQuotaBytes, enforcedSafeBytes, loggedSafeQuota } from '../state/safe-quota.ts';
@@ -33,9 +33,6 @@ const ASSURED_DEFINITIONS_BYTES = 512 * 1024;
 /** Keys may take this share of the safe quota. The rest is for the values in use, and for the cache of the others. */
 const RESIDENT_SHARE = 3 / 4;
 
-/** No ceiling lets the data exceed the volume quota by more. */
-const VOLUME_OVERSHOOT = 5 / 4;
-
 export class Quota {
   readonly #state: ClusterState;
   readonly #owner: QuotaOwner;
@@ -52,7 +49,7 @@ export class Quota {
 
   /** The smallest safe quota under which the data would fit. */
   get neededBytes(): number {
-    if (this.usedBytes > (loggedSafeQuota(this.#state)?.volumeBytes ?? 0) * VOLUME_OVERSHOOT)
+    if (this.usedBytes > (loggedSafeQuota(this.#state)?.volumeBytes ?? 0) * QUOTA_OVERSHOOT)
       return this.usedBytes;
     const { definitions } = this.#state;
     return Math.min(this.usedBytes, Math.ceil((definitions.bytes + this.#residentBytes()) / RESIDENT_SHARE));

@@ -13,8 +13,6 @@ import type { QueuedCommand } from '../wrappers/multi-exec.ts';
 import { isWrapper, wrappedCommands } from '../wrappers/wrapped-commands.ts';
 import { commandByCode } from './registry.ts';
 
-/** A longer value of a collection holds its elements. */
-const PLACES_BYTES_MAX = 128;
 /** In a collection with more leaves, the key does not tell which one is needed. */
 const LEAVES_MAX = 4;
 
@@ -51,7 +49,7 @@ function fetchIfCold(heap: RecordHeap, id: number, arrival: Arrival): boolean {
 }
 
 function fetchLeaves({ heap, pageHistory }: Records, id: number, arrival: Arrival): void {
-  if (heap.typeOf(id) === 'string' || heap.valueBytesOf(id) > PLACES_BYTES_MAX) return;
+  if (!heap.pointsToPages(id)) return;
   for (const { page, height } of elementPlaces(heap.valueOf(id))?.roots ?? []) {
     // A paused write may have freed the page itself.
     const root = pageHistory.idOf(page);

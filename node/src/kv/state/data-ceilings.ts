@@ -19,3 +19,6 @@ export function ceilingBytes(state: ClusterState, capacityBytes: number, ceiling
   const margin = ceiling === 'general' ? general : ceiling === 'workers' ? workers : pendingEntries;
   return capacityBytes * (1 + margin);
 }
+
+/** No ceiling lets the data exceed a quota by more than this factor. */
+export const QUOTA_OVERSHOOT = 5 / 4;

@@ -2,6 +2,14 @@
 import { crc32 } from 'node:zlib';
 import { Corruption } from '../../../lib/errors.ts';
 import type { RunBlocks } from '../../kv/heap/cold/run.ts';
+import { isMissing } from '../failures.ts';
+
+/** Returns the error for a run of a snapshot that cannot be opened. */
+export function openFailure(name: string, error: Error): Error {
+  return isMissing(error)
+    ? new Corruption(`its file ${name} is missing or damaged`, { cause: error })
+    : error;
+}
 
 export class RunVerifier {
   /** The size of the blocks. The file may be longer, because a run can grow after a snapshot has described it. */

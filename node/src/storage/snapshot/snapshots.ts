@@ -11,6 +11,7 @@ import type { HeldRuns } from '../../kv/heap/cold/held-runs.ts';
 import type { Run } from '../../kv/heap/cold/run.ts';
 import type { Slot } from '../../paxos/ballot.ts';
 import { runName, runSerial } from '../cold/run-name.ts';
+import { openFailure } from '../cold/run-verifier.ts';
 import { isMissing } from '../failures.ts';
 import type { Done, File, Files } from '../files/files.ts';
 import {
@@ -129,10 +130,7 @@ export class Snapshots {
     if (run === undefined) return done(undefined);
     const name = runName(run.file.serial);
     this.#files.open(name, (openError, file) => {
-      if (openError !== undefined)
-        return done(
-          isMissing(openError) ? new Corruption(`its file ${name} is missing or damaged`) : openError,
-        );
+      if (openError !== undefined) return done(openFailure(name, openError));
       file.size((sizeError, bytes) =>
         file.close((closeError) => {
           if ((sizeError ?? closeError) !== undefined) return done(sizeError ?? closeError);
