@@ -24,11 +24,11 @@ export const COLD_DATA_MUTANTS: readonly Mutant[] = [
     seenBy: TWIN_TEST,
   },
   {
-    name: 'a cold collection is changed in the cache',
-    file: 'src/kv/database/records.ts',
-    replace: 'heap.makeWritable(id);',
-    by: '',
-    why: 'SameState: the change would be lost with its block',
+    name: 'the roots of a collection go to disk',
+    file: 'src/kv/heap/record-heap.ts',
+    replace: 'if (this.isCold(id) || this.pointsToPages(id)) return false;',
+    by: 'if (this.isCold(id)) return false;',
+    why: 'SameState: the ids of pages mean nothing after a restart',
     seenBy: TWIN_TEST,
   },
   {

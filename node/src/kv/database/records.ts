@@ -303,14 +303,17 @@ export class Records {
     return pages.filter((page) => page >= 0 && page < heap.idLimit);
   }
 
-  /** Like `setValue`, for a collection. The value of a large one is rewritten in place. */
+  /** Like `setValue`, for a collection. The value of a large one is never cold, and is rewritten in place. */
   setContents(id: number, contents: Contents): void {
     const { heap } = this;
-    if (typeof contents === 'string' || encodedBytes(contents) !== heap.valueBytesOf(id)) {
+    if (
+      typeof contents === 'string' ||
+      encodedBytes(contents) !== heap.valueBytesOf(id) ||
+      !heap.pointsToPages(id)
+    ) {
       this.setValue(id, valueOfContents(contents));
     } else {
       this.#growHeads(treeBytesOf(contents) - treeBytesOf(this.contentsOf(id)));
-      heap.makeWritable(id);
       const ownAt = writePlaces(heap.locateWords(id), heap.start, contents);
       if (ownAt < heap.end) heap.locate(id).latin1Write(contents.own, ownAt, heap.end - ownAt);
     }
