@@ -71,7 +71,6 @@ export class Workload {
   /** The jobs whose push was acknowledged, and those that were popped, each prefixed with its branch. */
   readonly #pushed: string[] = [];
   readonly #popped = new Map<string, Connection>();
-  #repeatedJobs = 0;
   /** The pops with an unknown outcome in a version that may drop their jobs. */
   #unprotectedPops = 0;
 
@@ -371,19 +370,11 @@ export class Workload {
     });
   }
 
-  /**
-   * A job returns if the process that has delivered it ends before it has said so, or if a handover stops waiting for that.
-   */
+  /** A job returns if the process that has delivered it ends before it has said so. */
   #notePopped(connection: Connection, text: string): void {
     const job = `${connection.branch}:${text}`;
-    const first = this.#popped.get(job);
-    if (first?.isOpen === true) {
-      const requeued = [first, connection].map(
-        ({ replica }) => replica.applier.store.tallies.poppedElements.requeued,
-      );
-      if ((this.#repeatedJobs += 1) > Math.max(...requeued))
-        throw new Violation(`ExactlyOnce: job ${job} was delivered twice`);
-    }
+    if (this.#popped.get(job)?.isOpen === true)
+      throw new Violation(`ExactlyOnce: job ${job} was delivered twice`);
     this.#popped.set(job, connection);
   }
 }

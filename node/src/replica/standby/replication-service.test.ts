@@ -4,10 +4,12 @@ import type { FollowedRun, StepOutcome } from '../../../lib/admin-api/replicatio
 import { encodeBatch } from '../../codec/command-batch.ts';
 import { entryRecord } from '../../codec/wal-record.ts';
 import type { MemoryPressure } from '../../flow/guard/pressure.ts';
+import { INTERNAL } from '../../kv/wrappers/internal-codes.ts';
 import { VERSION } from '../../paxos/cluster-version.ts';
 import { ConfigurationHistory } from '../../paxos/configuration-history.ts';
 import { UNLIMITED } from '../../replication/step-command.ts';
 import { Applier } from '../apply/applier.ts';
+import { request } from '../eviction/testing/cache.ts';
 import type { Failure, RoleChange } from '../replica-api.ts';
 import { leaderBundle } from '../bundles/leader-commands.ts';
 import { ReplicationService } from './replication-service.ts';
@@ -67,6 +69,31 @@ test('a step is answered with the status at the end of its slot', () => {
     status: { role: 'primary', taken: { number: 1 } },
   });
   assert.deepEqual(changes, [{ from: 'standby', to: 'primary' }]);
+});
+
+test('give neither returns the job of a slow holder, nor holds pops back until it has answered', () => {
+  const [primary, standby] = primaryAndStandby();
+  const { service, done, applyPending } = serviceOf(primary);
+  const { code, args } = request('BLPOP jobs 0');
+  primary.write('RPUSH jobs a', { code: INTERNAL.beginWait, args: ['1-1', '1', '0', `${code}`, ...args] });
+  primary.accepts({ step: 'open', number: 1, to: standby.id, endpoints: [standby.id] });
+  const give = () => service.submit(primary.id, { step: 'give', number: 1, to: standby.id }, done);
+
+  give();
+  assert.equal(applyPending(), undefined);
+  primary.nowMs += 999;
+  assert.equal(applyPending(), undefined);
+  primary.nowMs += 1;
+  assert.match(applyPending().refusal ?? '', /popped elements/);
+
+  give();
+  assert.equal(primary.pending.count, 0);
+  assert.match(applyPending().refusal ?? '', /popped elements/);
+  assert.deepEqual(primary.write('LLEN jobs'), [0]);
+
+  primary.accepts({ code: INTERNAL.settleDeliveries, args: ['1-1', '0', '1'] });
+  give();
+  assert.partialDeepStrictEqual(applyPending(), { refusal: null, status: { role: 'giving' } });
 });
 
 test('a snapshot that skips a switchover and its reversal counts as a change', () => {

@@ -6,7 +6,6 @@ import {
   type ReplicationProblem,
   type ReplicationStatus,
   type SubmittedStep,
-  type StepOutcome,
 } from '../../../lib/admin-api/replication.ts';
 import type { Ownership, SplitTarget } from '../../../lib/sharding/ownership.ts';
 import type { Observer } from '../../events/replica-events.ts';
@@ -37,8 +36,9 @@ import { shardNotices } from '../sharding/shard-notices.ts';
 import type { Clock } from '../clock.ts';
 import type { TimeKeeper } from '../time/time-keeper.ts';
 import type { MemoryAgreement } from '../members/memory-agreement.ts';
-import { AWAITS_DELIVERIES, awaitedDeliveries } from '../apply/handover-deliveries.ts';
+import { awaitedDeliveries } from '../apply/handover-deliveries.ts';
 import { memoryProblem } from '../apply/memory-problem.ts';
+import { GiveAttempts, type StepDone } from './give-attempts.ts';
 import { replicationNotices } from './replication-notices.ts';
 import type { RestartGuard } from './restart-guard.ts';
 import { RosterKeeper } from './roster-keeper.ts';
@@ -48,11 +48,6 @@ import { runDamage } from './run-damage.ts';
  * A replicator has one or two runs in flight. Runs bypass the flow control of clients, so they need a bound.
  */
 const PENDING_BYTES_MAX = 8 * 1024 * 1024;
-
-/** A holder that delays `give` for this long is taken for dead, because all pops wait meanwhile. */
-const VERDICT_MS_MAX = 1_000;
-/** Pops that were already in the log may add deliveries after that, but not for this long. */
-const GIVE_MS_MAX = 4_000;
 
 const UNJOINED = new Failure('notDone', 'this replica has not joined a cluster');
 const BUSY = new Failure('notDone', 'too many entries of the primary are waiting to be replayed');
@@ -65,8 +60,6 @@ const LOW_ON_MEMORY: ReplicationProblem = {
   cause: 'memory',
   detail: "a replica of the standby is low on memory. If this lasts, give the standby's replicas more memory",
 };
-
-type StepDone = (outcome: StepOutcome | Failure) => void;
 
 export interface ReplicationServiceOptions {
   readonly self: ReplicaId;
@@ -88,6 +81,7 @@ export interface ReplicationServiceOptions {
 export class ReplicationService implements ReplicationApi {
   readonly #options: ReplicationServiceOptions;
   readonly #roster: RosterKeeper;
+  readonly #gives: GiveAttempts;
   readonly #listeners: ((change: RoleChange) => void)[] = [];
   readonly #ownershipListeners: ((change: OwnershipChange) => void)[] = [];
   /** The steps that have been applied while their slot is not complete yet. */
@@ -103,6 +97,13 @@ export class ReplicationService implements ReplicationApi {
       ...options,
       // The keeper repeats a step until the state shows its effect.
       submit: (step) => this.submit(options.peerRegistry.cluster ?? '', step, () => undefined),
+    });
+    const { applier, clock } = options;
+    this.#gives = new GiveAttempts({
+      clock,
+      awaited: () => (applier.replication ? awaitedDeliveries(applier.store, applier.replication) : []),
+      log: (args, done) => this.#log(args, done),
+      refuse: (refusal, done) => this.#answer(refusal, done),
     });
   }
 
@@ -160,34 +161,8 @@ export class ReplicationService implements ReplicationApi {
     if (refusal !== undefined) return this.#answer(refusal, done);
     if (step.step === 'enlist') this.#options.restartGuard.noteNews(step.standby);
     const args = encodeStep(cluster, this.#withClock(step));
-    if (step.step === 'give') this.#give(args, done);
+    if (step.step === 'give') this.#gives.begin(args, done);
     else this.#log(args, done);
-  }
-
-  /** Repeats the step until the deliveries that it waits for have their verdicts. */
-  #give(args: readonly string[], done: StepDone): void {
-    const { clock } = this.#options;
-    let firstRefusalMs: number | undefined;
-    let expiries = 0;
-    const review: StepDone = (outcome) => {
-      if (outcome instanceof Failure || outcome.refusal !== AWAITS_DELIVERIES) return done(outcome);
-      const waitedMs = clock.nowMs() - (firstRefusalMs ??= clock.nowMs());
-      if (waitedMs >= GIVE_MS_MAX) return done(outcome);
-      if (waitedMs >= (expiries + 1) * VERDICT_MS_MAX) {
-        expiries += 1;
-        this.#expireHolders();
-      }
-      this.#log(args, review);
-    };
-    this.#log(args, review);
-  }
-
-  /** The next `give` shows whether these commands have run. */
-  #expireHolders(): void {
-    const { applier, admission } = this.#options;
-    const awaited = awaitedDeliveries(applier.store, applier.replication as ReplicationState);
-    for (const holder of new Set(awaited.map((delivery) => delivery.holder)))
-      admission.write(INTERNAL.expireDeliveries, [holder, '0'], { settle: () => undefined }, 0);
   }
 
   follow(cluster: string, run: FollowedRun, done: StepDone): void {
