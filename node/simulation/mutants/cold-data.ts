@@ -1,7 +1,7 @@
 /** Mutants of the code that keeps values on disk. */
 import type { Mutant } from './mutant.ts';
 
-/** The stores of the simulator are too small for a copy to outlive its run, or for such a value to be cold. */
+/** The stores of the simulator are too small for a copy to outlive its run. */
 const TWIN_TEST = {
   file: 'simulation/model/cold-store.test.ts',
   name: 'replies, charges and snapshots do not depend on what is cold, with 0 bytes of memory',
@@ -29,7 +29,10 @@ export const COLD_DATA_MUTANTS: readonly Mutant[] = [
     replace: 'if (this.isCold(id) || this.pointsToPages(id)) return false;',
     by: 'if (this.isCold(id)) return false;',
     why: 'SameState: the ids of pages mean nothing after a restart',
-    seenBy: TWIN_TEST,
+    seenBy: {
+      file: 'simulation/model/cold-store.test.ts',
+      name: 'a local snapshot and its load read nothing, and keep the runs that the data has left',
+    },
   },
   {
     name: 'a local snapshot is published before its runs are synced',
