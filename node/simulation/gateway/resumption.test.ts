@@ -240,7 +240,7 @@ test('only the reply with a job of Celery awaits a receipt, also when it is repe
   assert.equal(worker.checkpoint?.awaitsReceipt, false);
 });
 
-test('a split holds pops back for a delivery, and returns its job if the gateway stays silent', () => {
+test('a split holds pops back only briefly for a slow gateway, and waits for it without returning its job', () => {
   const lone = new LoneReplica();
   lone.log({ step: 'enable', endpoints: ['first:1'] });
   lone.log({ step: 'split', number: 1, shard: 1, firstSlot: 8_192, endpoints: ['second:1'] });
@@ -248,12 +248,17 @@ test('a split holds pops back for a delivery, and returns its job if the gateway
   other.send('RPUSH {foo}q job', 'RPUSH {bar}q job');
   silent.losesOutput = true;
   silent.send('LPOP {foo}q');
-  lone.submit({ step: 'give', number: 1, to: 'b'.repeat(32) });
+  const give = () => lone.submit({ step: 'give', number: 1, to: 'b'.repeat(32) });
+  give();
   assert.equal(other.send('LPOP {bar}q'), '');
-  lone.pass(1_000);
+  lone.pass(1_600);
   assert.equal(other.read(), '$3 job');
+  give();
+  assert.equal(other.send('LPOP {bar}q'), '$-1');
+  assert.equal(silent.move().read(), '$3 job');
+  give();
   const { replication, store } = lone.replica.applier;
-  assert.deepEqual([replication?.handover?.phase, store.tallies.poppedElements.requeued], ['given', 1]);
+  assert.deepEqual([replication?.handover?.phase, store.tallies.poppedElements.requeued], ['given', 0]);
 });
 
 test('a pop takes no job if its client has left during the move', () => {
