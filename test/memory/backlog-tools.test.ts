@@ -112,8 +112,16 @@ test('paxosctl copies a backlog within the memory limit', { skip: reasonToSkip()
   for (const format of ['json', 'resp', 'rdb'])
     await t.test(`export as ${format}`, () => assertExports(primary.at, `--format=${format}`));
 
-  await t.test('export of a backup, and restore-keys from it', async () => {
+  await t.test('a backup is restored as a new cluster', async () => {
     await paxosctl.run('backup', 'backup', primary.at);
+    const restored = await startSite(t, program, (directories) =>
+      paxosctl.run('restore', 'backup', ...directories),
+    );
+    await assertExports(restored.at, '--format=rdb');
+    await restored.end();
+  });
+
+  await t.test('export of a backup, and restore-keys from it', async () => {
     await assertExports('--format=rdb', '--from=backup');
     await client.flushall();
     await paxosctl.run('restore-keys', '--from=backup', '--yes', primary.at);
