@@ -69,6 +69,21 @@ test('a restart does not give the log the space that is reserved for a snapshot'
   await closed(restarted);
 });
 
+test('the spare space of the log stays the same when a removed snapshot becomes the reserve', async () => {
+  const files = new FaultyFiles(new MemoryFiles());
+  const snapshotBytes = 100 * SEGMENT_BYTES;
+  let freeBytes = 11 * SEGMENT_BYTES;
+  files.freeBytes = (done) => done(undefined, freeBytes);
+  const { log } = await opened(files);
+  log.holdBack(SEGMENT_BYTES);
+  for (let slot = 1; log.segments < 4; slot += 1) await appended(log, [entry(slot, 'v'.repeat(400))]);
+  await turns(100);
+  freeBytes += snapshotBytes;
+  log.holdBack(SEGMENT_BYTES + snapshotBytes);
+  assert.equal(log.spareBytes, 10 * SEGMENT_BYTES);
+  await closed(log);
+});
+
 test('a log that has used up its last segment can be opened again without space', async () => {
   const files = new FaultyFiles(new MemoryFiles());
   const segmentBytes = 256 * 1024;

@@ -81,7 +81,7 @@ export class SegmentPool {
   #heldBackBytes = 0;
   /** False from a restart until `holdBack` is called. A new log has no data to reserve space for. */
   #knowsReserve: boolean;
-  #freeBytes = 0;
+  #spareBytes = 0;
   /** The segments that were taken from that space since there was last room for one beside it. */
   #borrowed = 0;
   #isBorrowing = false;
@@ -96,9 +96,12 @@ export class SegmentPool {
     this.#heldBackBytes = bytes + (this.#overwritesTakeSpace ? PREPARED_SEGMENTS * this.#segmentBytes : 0);
   }
 
-  /** The disk space that the log could still take, as measured before the last segment was prepared. */
+  /**
+   * The disk space that the log could still take, as measured before the last segment was prepared. The reserve
+   * is that of the same moment, because it grows when a snapshot is removed, and so does the free space.
+   */
   get spareBytes(): number {
-    return Math.max(0, this.#freeBytes - this.#heldBackBytes);
+    return Math.max(0, this.#spareBytes);
   }
 
   /** The total size of all segments, including spares. */
@@ -191,6 +194,7 @@ export class SegmentPool {
   readonly removed = (bytes: number): void => {
     this.#segments -= 1;
     this.#bytes -= bytes;
+    this.#spareBytes += bytes;
   };
 
   /** Tries again to prepare a segment after a shortage, optionally in the space that is held back. */
@@ -203,12 +207,13 @@ export class SegmentPool {
   #make(bytes: number, mayBorrow = false): void {
     this.#busy = true;
     this.#wantedBytes = bytes;
-    if (this.#heldBackBytes === 0) return this.#prepare(bytes);
+    const heldBackBytes = this.#heldBackBytes;
+    if (heldBackBytes === 0) return this.#prepare(bytes);
     this.#files.freeBytes((error, free) => {
       if (error !== undefined) return this.#made(error, 0);
-      this.#freeBytes = free;
+      this.#spareBytes = free - heldBackBytes;
       const growth = bytes - (this.#spares[0]?.bytes ?? 0);
-      this.#isBorrowing = free < growth + this.#heldBackBytes;
+      this.#isBorrowing = this.#spareBytes < growth;
       // Some space always remains, for the small snapshot that follows a large deletion.
       const canBorrow = mayBorrow && free >= growth + this.#segmentBytes / 2;
       if (this.#isBorrowing && !canBorrow) return this.#made(heldBack(), 0);

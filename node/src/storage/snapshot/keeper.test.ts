@@ -31,7 +31,7 @@ async function startLeader() {
   const { store } = caller;
   for (let bytes = 0; bytes < DATA_BYTES; bytes += 2_000) caller.words('LPUSH', 'jobs', 'j'.repeat(2_000));
   const peers = new Map<number, Peer>([2, 3].map((id) => [id, {}]));
-  const counts = { nowMs: 0, portable: 0 };
+  const counts = { nowMs: 0, portable: 0, heldBackBytes: 0 };
   const state = { applied: 1, epoch: { round: 1, replica: 1 }, batchNumber: 1, stampMs: 1 };
   const applier = { store, applied: 1, isWithinSlot: false, state };
   const core = {
@@ -45,7 +45,7 @@ async function startLeader() {
     log: {
       bytes: 0,
       spareBytes: 0,
-      holdBack: ignore,
+      holdBack: (bytes: number) => (counts.heldBackBytes = bytes),
       repairWith: ignore,
       removable: () => [],
       dropThrough: ignore,
@@ -97,7 +97,7 @@ async function startLeader() {
     }
   }
   await run(50, WRITTEN_BYTES);
-  return { caller, snapshots, peers, counts, run };
+  return { caller, files, snapshots, peers, counts, run };
 }
 
 test('two peers that fall behind at different times share one portable snapshot, which then goes', async () => {
@@ -108,6 +108,20 @@ test('two peers that fall behind at different times share one portable snapshot,
   assert.deepEqual([peers.get(2)?.isDone, peers.get(3)?.isDone, counts.portable], [true, true, 1]);
   await run(200, 0);
   assert.equal(snapshots.portableBytes, 0);
+});
+
+test('the space of a portable snapshot is reserved again only when its file is gone', async (t) => {
+  const { files, counts, run } = await startLeader();
+  const reservedBytes = counts.heldBackBytes;
+  await run(120, WRITTEN_BYTES, [2]);
+  assert(counts.heldBackBytes < reservedBytes - DATA_BYTES / 2, 'the snapshot has taken its reserve');
+  const unlink = t.mock.method(files, 'unlink', ignore);
+  await run(400, WRITTEN_BYTES, [2]);
+  assert(counts.heldBackBytes < reservedBytes - DATA_BYTES / 2, 'its space is not counted twice');
+  unlink.mock.restore();
+  for (const call of unlink.mock.calls) files.unlink(...call.arguments);
+  await run(10, 0);
+  assert.equal(counts.heldBackBytes, reservedBytes);
 });
 
 for (const bytes of [0, WRITTEN_BYTES / 10, WRITTEN_BYTES])

@@ -47,6 +47,8 @@ export class Snapshots {
   readonly #files: Files;
   /** Ordered by ascending slot. */
   readonly #complete: CompleteSnapshot[] = [];
+  /** Deleting a large file takes seconds, during which its space is not free yet. */
+  readonly #removing = new Set<CompleteSnapshot>();
   /** The queue of publications. The first one is in progress. */
   readonly #publications: (() => void)[] = [];
   /** The slot of the partly received snapshot, which may be left from an earlier process or transfer. */
@@ -82,9 +84,10 @@ export class Snapshots {
     return newest === undefined || newest.isDamaged ? 0 : newest.slot;
   }
 
-  /** The size of the portable snapshots. */
+  /** The size of the portable snapshots, including those that are being removed. */
   get portableBytes(): number {
-    return this.#complete.reduce((sum, { runs, bytes }) => sum + (runs === undefined ? bytes : 0), 0);
+    const all = this.#removing.size === 0 ? this.#complete : [...this.#complete, ...this.#removing];
+    return all.reduce((sum, { runs, bytes }) => sum + (runs === undefined ? bytes : 0), 0);
   }
 
   /** Whether an older snapshot is far larger than the newest, so that it should not wait for the next one. */
@@ -271,10 +274,12 @@ export class Snapshots {
     );
     const [complete] = position < 0 ? [] : this.#complete.splice(position, 1);
     if (complete === undefined) return done(undefined);
+    this.#removing.add(complete);
     // Reads that were already requested complete before the file is closed.
     complete.file.close((closeError) => {
       if (closeError !== undefined) return done(closeError);
       this.#files.unlink(complete.file.name, (unlinkError) => {
+        this.#removing.delete(complete);
         if (unlinkError !== undefined && !isMissing(unlinkError)) return done(unlinkError);
         this.removeOlder(kept, done);
       });
