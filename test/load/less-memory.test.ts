@@ -53,16 +53,19 @@ test('a replica that is too small stops and names its limit', async (t) => {
     await snapshot();
   });
 
-  await t.test('for the data that its log makes', async () => {
-    for (let key = 0; key < 12; key += 1)
-      assert.equal(await ask('SETRANGE', `key:${key}`, String(8 * MIB - 1), 'x'), `:${8 * MIB}\r\n`);
+  await t.test('for the keys that its log makes', async () => {
+    // Values would move to the disk, but keys stay in memory.
+    const script =
+      "for n = 1, 32 do redis.call('SET', ARGV[1] .. ':' .. n .. ('k'):rep(32768), 1) end return 1";
+    for (let mebibyte = 0; mebibyte < 96; mebibyte += 1)
+      assert.equal(await ask('EVAL', script, '0', String(mebibyte)), ':1\r\n');
     await assertRestartStops(/its data of at least \d+ MiB/);
   });
 
   await t.test('for its snapshot', async () => {
     await snapshot();
     await assertRestartStops(/its data of at least \d+ MiB/);
-    assert.equal(await ask('DBSIZE'), ':12\r\n');
+    assert.equal(await ask('DBSIZE'), ':3072\r\n');
   });
 
   await t.test('for the snapshot of a peer', async () => {

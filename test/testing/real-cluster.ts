@@ -136,7 +136,11 @@ export class RealCluster {
   private constructor(replicas: number, portBase: number, choices: ClusterChoices, join: boolean) {
     const { access = NO_CREDENTIALS, program = REPLICA_PROGRAM, parent = tmpdir() } = choices;
     const { dataQuota, drainTime, consoleWrites = false } = choices;
-    const environment = { ...(choices.memoryLimit && { PAXOSKV_VOLUME_SIZE: '0' }), ...choices.environment };
+    // Tests change their own object between restarts, so it is copied only if necessary.
+    const environment =
+      choices.memoryLimit === undefined
+        ? choices.environment
+        : { PAXOSKV_VOLUME_SIZE: '0', ...choices.environment };
     this.#client = new AdminClient(access);
     this.directory = choices.directory ?? mkdtempSync(path.join(parent, 'paxoskv-cluster-'));
     this.#lines = Array.from({ length: replicas }, () => []);
