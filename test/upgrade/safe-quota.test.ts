@@ -11,6 +11,8 @@ import { MixedCluster } from './testing/mixed-cluster.ts';
 
 const MIB = 2 ** 20;
 const OUT_OF_MEMORY = "-OOM command not allowed when used memory > 'maxmemory'.\r\n";
+/** The memory then sets the quota. */
+const WITHOUT_VOLUME = { PAXOSKV_VOLUME_SIZE: '0' };
 
 function containerOf(mebibytes: number): string {
   return `--import=data:text/javascript,process.constrainedMemory=()=>${mebibytes * MIB}`;
@@ -39,7 +41,7 @@ async function infoShows(cluster: RealCluster, field: string, mebibytes: number)
 }
 
 test('the quota follows the smallest member, although a higher one is configured', async (t) => {
-  const environment = { NODE_OPTIONS: containerOf(1024) };
+  const environment = { ...WITHOUT_VOLUME, NODE_OPTIONS: containerOf(1024) };
   const cluster = await RealCluster.start(t, 3, { environment, dataQuota: '10GiB' });
   await infoShows(cluster, 'maxmemory', 616);
   const large = await cluster.leader();
@@ -71,7 +73,7 @@ for (const release of RELEASES.filter(({ version }) => version < 4)) {
     `a cluster upgraded from ${release.name} accepts what it accepted before, until its data fits at version 8`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const environment = { NODE_OPTIONS: containerOf(256) };
+      const environment = { ...WITHOUT_VOLUME, NODE_OPTIONS: containerOf(256) };
       const mixed = await MixedCluster.start(t, 1, programsOf(release).replica, { environment });
       const { cluster } = mixed;
       const script = "return #string.rep('x', 5e7)";
@@ -113,7 +115,7 @@ for (const release of [PREVIOUS_RELEASE]) {
     `a cluster that ${release.name} created keeps its safe quota after an upgrade`,
     { skip: sourcesMissing(release) },
     async (t) => {
-      const environment = { NODE_OPTIONS: containerOf(256) };
+      const environment = { ...WITHOUT_VOLUME, NODE_OPTIONS: containerOf(256) };
       const mixed = await MixedCluster.start(t, 1, programsOf(release).replica, { environment });
       await infoShows(mixed.cluster, 'maxmemory', 36);
       assert.match(await addKey(mixed.cluster, 0, 0), /^:/);
