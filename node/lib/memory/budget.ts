@@ -12,12 +12,14 @@ export interface MemoryBudget {
   /** The largest data size that this replica can hold. The lowest value of all members is the safe quota. */
   readonly dataBytes: number;
   /**
-   * What one script, transaction, reply or large request may build. The lowest value of all members is agreed
-   * through the log (`agreedScriptMemory`), and only the agreed value may decide the result of an entry.
+   * The memory budget, which forms one account with `dataBytes` (`MemoryAccount`). The lowest value of all members
+   * is agreed through the log (`agreedScriptMemory`), and only the agreed value may decide the result of an entry.
    */
   readonly commandBytes: number;
   /** The requests and replies of all Redis and HTTP clients together. */
   readonly clientsBytes: number;
+  /** Connections and subscriptions. They take any excess from the account (`ClientReserve`). */
+  readonly connectionsBytes: number;
   /**
    * Each queue of log entries: pending, forwarded, unwritten and unapplied. An empty queue must still accept
    * one larger entry, which `commandBytes` pays for.
@@ -42,8 +44,12 @@ export interface MemoryLimits {
   readonly heapBytes?: number;
 }
 
-/** Node.js, the compiled code and the threads of a replica without data. */
-const RUNTIME_BYTES = 108 * MIB;
+/** Node.js with its young generation, the code and the threads of a replica without data, and the kernel's part. */
+export const RUNTIME_BYTES = 108 * MIB;
+/** The measured memory of an idle or blocked connection, without its socket buffers. */
+export const CONNECTION_BYTES = 8 * 1024;
+/** The number of queues that each take `logBytes`. */
+const LOG_QUEUES = 4;
 /** The launchers give the heap this share of the memory. */
 const HEAP_SHARE = 3 / 4;
 
@@ -58,6 +64,9 @@ const DATA_AT: readonly (readonly [limitBytes: number, dataBytes: number])[] = [
 /** Above the table, the data gets this share of any further memory. The rest allows for fragmentation. */
 const FURTHER_DATA_SHARE = 0.7;
 
+/** Connections get what the other shares leave. */
+const CONNECTIONS_BYTES_MIN = MIB;
+
 /** From this limit on, a replica trades some memory for speed. The launchers use the same limit. */
 const AMPLE_BYTES = 4 * GIB;
 const AMPLE_GARBAGE_BYTES = 192 * MIB;
@@ -69,10 +78,7 @@ interface Share {
   readonly mebibytesMax: number;
 }
 
-/**
- * The fractions leave room for garbage and fragmentation only while some of the shares are unused, as they
- * nearly always are. `MemoryGuard` watches the real memory for the other case.
- */
+/** Garbage takes whatever is unused, and `MemoryGuard` collects it in time. */
 const SHARES = {
   // The scripts of common libraries need the minimum to be compiled.
   command: { fraction: 2 / 7, mebibytesMin: 16, mebibytesMax: 1024 },
@@ -89,8 +95,7 @@ const SHARES = {
 export function memoryBudget({ memoryBytes, heapBytes = Infinity }: MemoryLimits): MemoryBudget {
   // Messages and the results of commands lie in the heap, so for them a small heap is like a small machine.
   const commandLimitBytes = Math.min(memoryBytes, heapBytes / HEAP_SHARE);
-  return {
-    limitBytes: memoryBytes,
+  const shares = {
     dataBytes: dataBytesOf(memoryBytes),
     commandBytes: shareOf(commandLimitBytes, SHARES.command),
     clientsBytes: shareOf(memoryBytes, SHARES.clients),
@@ -101,6 +106,12 @@ export function memoryBudget({ memoryBytes, heapBytes = Infinity }: MemoryLimits
     copiesBytes: shareOf(memoryBytes, SHARES.copies),
     garbageBytes: memoryBytes >= AMPLE_BYTES ? AMPLE_GARBAGE_BYTES : 0,
   };
+  const takenBytes = Object.values(shares).reduce(
+    (sum, bytes) => sum + bytes,
+    RUNTIME_BYTES + (LOG_QUEUES - 1) * shares.logBytes,
+  );
+  const connectionsBytes = Math.max(CONNECTIONS_BYTES_MIN, memoryBytes - takenBytes);
+  return { ...shares, limitBytes: memoryBytes, connectionsBytes };
 }
 
 /** Returns a limit, in whole MiB, that just provides `bytes` for a share, or `limitBytesMax` if none does. */

@@ -30,6 +30,8 @@ export interface PortLimit {
 
 export class ConnectionLimiter {
   readonly max: number;
+  /** Whether the process has the memory for another connection. */
+  hasMemory: () => boolean = () => true;
   readonly #report: (text: string) => void;
   readonly #buffers: SocketBuffers | undefined;
   #open = 0;
@@ -50,14 +52,19 @@ export class ConnectionLimiter {
     this.#report = report;
   }
 
+  get open(): number {
+    return this.#open;
+  }
+
   /** Enforces the limits on `server`. Its existing connection listeners see only the admitted connections. */
   guard(server: Server, port: PortLimit): void {
     const admitted = server.listeners('connection') as ((socket: Socket) => void)[];
     server.removeAllListeners('connection');
     let open = 0;
     server.on('connection', (socket: Socket) => {
-      if (open >= port.max || this.#open + (this.#buffers?.closingCount ?? 0) >= this.max) {
-        this.#reportRefusal(port, open);
+      const reason = this.#whyFull(port, open);
+      if (reason !== undefined) {
+        this.#reportRefusal(port, reason);
         port.refused();
         this.#refuse(socket, port.refusal);
         return;
@@ -104,14 +111,17 @@ export class ConnectionLimiter {
     });
   }
 
-  #reportRefusal({ callers, max }: PortLimit, open: number): void {
+  #whyFull({ max }: PortLimit, open: number): string | undefined {
+    if (open >= max) return `their port has reached its limit of ${max} connections`;
+    if (this.#open + (this.#buffers?.closingCount ?? 0) >= this.max)
+      return `${this.max} connections are open, the maximum for the current open file limit (ulimit -n, LimitNOFILE=)`;
+    return this.hasMemory() ? undefined : 'the data and the clients have filled the memory of the replicas';
+  }
+
+  #reportRefusal({ callers }: PortLimit, reason: string): void {
     if (!this.#refusalLog.admits()) return;
-    const full =
-      open >= max
-        ? `their port has reached its limit of ${max} connections`
-        : `${this.max} connections are open, the maximum for the current open file limit (ulimit -n, LimitNOFILE=)`;
     this.#report(
-      `refusing connections from ${callers}: ${full}. Check for clients that open connections and never close them`,
+      `refusing connections from ${callers}: ${reason}. Check for clients that open connections and never close them`,
     );
   }
 }

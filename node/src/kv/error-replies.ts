@@ -44,6 +44,9 @@ export const VOLUME_FULL = declareGrowthRefusal(
 export const TOO_MANY_KEYS = declareGrowthRefusal(
   `${OUT_OF_MEMORY.message} The keys have filled the memory of the replicas: delete keys, or give the replicas more memory`,
 );
+export const CLIENTS_FILL_MEMORY = declareGrowthRefusal(
+  `${OUT_OF_MEMORY.message} The data and the clients have filled the memory of the replicas: delete keys, close connections, or give the replicas more memory`,
+);
 /** See `state/data-ceilings.ts`. The text begins like that of Redis, because some clients match on it. */
 export const OVER_CEILING = declareGrowthRefusal(
   `${OUT_OF_MEMORY.message} This request has changed nothing, because the replicas have no memory for the data that it adds: delete data, or give the replicas more memory`,

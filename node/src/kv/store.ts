@@ -30,6 +30,7 @@ import { ScriptEnvironment } from './scope/script-environment.ts';
 import type { StoreRules, StoreScope } from './scope/store-scope.ts';
 import { deliveriesImage } from './state/delivery-images.ts';
 import { gatewaysImage } from './state/gateway-images.ts';
+import { MemoryAccount } from './state/memory-account.ts';
 import { SESSION_LIMITS, type SessionLimits } from './state/session-limits.ts';
 import { Tallies } from './state/tallies.ts';
 import { WorkMeter } from './metering/work-meter.ts';
@@ -46,6 +47,7 @@ export class Store implements StoreScope {
   readonly purgeIndexes = purgeDeletedRows;
   readonly scripts = new ScriptEnvironment();
   readonly rehearsal: ScriptRehearsal = new ScriptRehearsal(this);
+  readonly account: MemoryAccount;
   readonly quota: Quota;
   readonly units: AtomicUnits;
   readonly commands: AgreedCommands;
@@ -72,7 +74,8 @@ export class Store implements StoreScope {
     this.mover = tier && new ColdMover(this, tier);
     this.#hashSeed = hashSeed;
     this.state = new VersionedState(sessionLimits);
-    this.effects = new Effects(this.state, () => this.units.memoryBudgetBytes / 2);
+    this.effects = new Effects(this.state, () => this.units.requestBytesMax / 2);
+    this.account = new MemoryAccount(this);
     this.quota = new Quota(this);
     this.units = new AtomicUnits(this, this.quota);
     this.databases = new Databases(this, hashSeed);

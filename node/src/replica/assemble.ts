@@ -28,6 +28,7 @@ import { Replica } from './replica.ts';
 import { GatewayExpiry } from './resumable/gateway-expiry.ts';
 import type { SessionsApi } from './resumable/sessions-api.ts';
 import type { Turn } from './turn.ts';
+import { ClientReserve } from './members/client-reserve.ts';
 import { MemoryUpdates } from './members/memory-updates.ts';
 import { type Base, buildBase } from './layers/base.ts';
 import { type Membership, buildMembership } from './layers/membership.ts';
@@ -63,6 +64,7 @@ export interface AssembledReplica {
   readonly peerQueries: PeerQueries;
   readonly versionUpgrade: ClusterVersionUpgrade;
   readonly memoryUpdates: MemoryUpdates;
+  readonly clientReserve: ClientReserve;
   readonly quarantine: Pick<QuarantineMonitor, 'awaitPeers'>;
   readonly drain: Drain;
   readonly flowMonitor: FlowMonitor;
@@ -100,6 +102,7 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
   state.replication.onOwnershipChange(() => relay.broker.noteOwnershipChange());
   const gatewayExpiry = new GatewayExpiry({ core, log, sessions: clients.sessions, applier, observe });
   const loop: Replica = buildLoop(options, layers, clients, gatewayExpiry);
+  const clientReserve = new ClientReserve(memory, applier, relay.broker.subscriptions);
   return {
     loop,
     clients,
@@ -114,7 +117,15 @@ export function assembleReplica(options: ReplicaOptions): AssembledReplica {
     forkGuard: base.forkGuard,
     differences: base.differences,
     peerQueries,
-    memoryUpdates: new MemoryUpdates({ self, memory, volume: options.volume, peerQueries, memoryAgreement }),
+    memoryUpdates: new MemoryUpdates({
+      self,
+      memory,
+      volume: options.volume,
+      clientReserve,
+      peerQueries,
+      memoryAgreement,
+    }),
+    clientReserve,
     versionUpgrade: base.versionUpgrade,
     quarantine: state.quarantine,
     drain: membership.drain,

@@ -145,6 +145,7 @@ export class ClientService implements ReplicaApi {
     return {
       version: core.configurations.latest?.version,
       affordableBytes: applier.store.scripts.host.affordableBytes,
+      requestBytes: applier.store.units.requestBytesMax,
     };
   }
 

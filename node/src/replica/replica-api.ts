@@ -237,6 +237,8 @@ export interface PauseApi {
 export interface LimitInputs {
   readonly version: number | undefined;
   readonly affordableBytes: number;
+  /** The memory that a request could use now. See `MemoryAccount`. */
+  readonly requestBytes: number;
 }
 
 /** Tells a server when the replica cannot serve its clients. */

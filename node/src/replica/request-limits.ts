@@ -4,6 +4,7 @@
  * smallest member can afford.
  */
 import { COMMAND_KEYS_MAX, TRANSACTION_COMMANDS_MAX } from '../kv/limits.ts';
+import { REQUEST_BUDGETS_MAX } from '../kv/state/memory-account.ts';
 import { ErrorReply } from '../../lib/redis/reply.ts';
 import type { ReplicaApi } from './replica-api.ts';
 
@@ -58,15 +59,18 @@ const ARGUMENT_BYTES = 64;
  */
 const JSON_COST = 4;
 
-/** The limits on a replica that can afford `memoryBytes` for one command. */
-export function requestLimits(memoryBytes: number): RequestLimits {
+/**
+ * The limits on a replica that can afford a memory budget of `memoryBytes`. The counts follow `requestBytes`,
+ * because a library forms its batches from whatever the store holds.
+ */
+export function requestLimits(memoryBytes: number, requestBytes = memoryBytes): RequestLimits {
   return {
     argumentBytes: limit(BASIC_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes),
-    argumentCount: limit(BASIC_ARGUMENTS_MAX, ARGUMENTS_MAX, memoryBytes / ARGUMENT_BYTES),
+    argumentCount: limit(BASIC_ARGUMENTS_MAX, ARGUMENTS_MAX, requestBytes / ARGUMENT_BYTES),
     requestBytes: limit(BASIC_REQUEST_BYTES_MAX, REQUEST_BYTES_MAX, memoryBytes),
     jsonBytes: limit(BASIC_BULK_BYTES_MAX, BULK_BYTES_MAX, memoryBytes / JSON_COST),
-    keys: limit(BASIC_COUNT_MAX, COMMAND_KEYS_MAX, memoryBytes / KEY_BYTES),
-    transactionCommands: limit(BASIC_COUNT_MAX, TRANSACTION_COMMANDS_MAX, memoryBytes / KEY_BYTES),
+    keys: limit(BASIC_COUNT_MAX, COMMAND_KEYS_MAX, requestBytes / KEY_BYTES),
+    transactionCommands: limit(BASIC_COUNT_MAX, TRANSACTION_COMMANDS_MAX, requestBytes / KEY_BYTES),
   };
 }
 
@@ -75,20 +79,17 @@ function limit(basic: number, highest: number, affordable: number): Limit {
   return { max, text: max < highest ? `${max} (${highest} with more memory)` : `${max}` };
 }
 
-/** Computing the limits costs more than queueing a command. They change only in a resize. */
-const lastLimits = new WeakMap<
-  ReplicaApi,
-  { readonly affordableBytes: number; readonly limits: RequestLimits }
->();
+/** Computing the limits costs more than queueing a command. */
+let last = { affordableBytes: 0, requestBytes: 0, limits: requestLimits(0) };
 
 /** Callers skip this for requests that are within the basic limits. */
 export function requestLimitsOf(replica: ReplicaApi): RequestLimits {
-  const { affordableBytes } = replica.limitInputs();
-  const last = lastLimits.get(replica);
-  if (last?.affordableBytes === affordableBytes) return last.limits;
-  const limits = requestLimits(affordableBytes);
-  lastLimits.set(replica, { affordableBytes, limits });
-  return limits;
+  const { affordableBytes, requestBytes: agreedBytes } = replica.limitInputs();
+  const ownBytes = Math.min(Math.floor(agreedBytes / MIB) * MIB, REQUEST_BUDGETS_MAX * affordableBytes);
+  const requestBytes = Math.max(affordableBytes, ownBytes);
+  if (last.affordableBytes !== affordableBytes || last.requestBytes !== requestBytes)
+    last = { affordableBytes, requestBytes, limits: requestLimits(affordableBytes, requestBytes) };
+  return last.limits;
 }
 
 /** The error if there are too many keys; `what` is the text before their number, such as `'del' names`. */

@@ -17,7 +17,9 @@ import { snapshotName } from '../storage/snapshot/file-name.ts';
 import { Snapshots } from '../storage/snapshot/snapshots.ts';
 import { Applier, type ApplierOptions } from './apply/applier.ts';
 import type { ApplyFailure, ApplyGate } from './apply/apply-failure.ts';
-import { LargeScripts, type LargeScriptsOptions } from './members/large-scripts.ts';
+import type { RequestGuard } from '../flow/guard/pressure.ts';
+import { cachesOf } from './apply/store-caches.ts';
+import { LargeScripts } from './members/large-scripts.ts';
 import { REPLAY_BYTES } from './limits.ts';
 import { type AssembledReplica, assembleReplica } from './assemble.ts';
 import type { ReplicaOptions } from './replica-options.ts';
@@ -47,7 +49,7 @@ export type StartOptions = Omit<
   | 'restored'
   | 'links'
 > & {
-  readonly reviewMemory?: NonNullable<LargeScriptsOptions['reviewMemory']>;
+  readonly guard?: RequestGuard;
   readonly logOptions: Omit<WalOptions, 'coveredThrough' | 'highWater' | 'isCopy'>;
   /** Records the digest at each slot. */
   readonly digests?: DigestHistory;
@@ -97,6 +99,7 @@ export function startReplica(options: StartOptions, done: Done<Started>): void {
         options.storeListener?.attach(applier.store);
         const largeScripts = new LargeScripts(applier, options);
         applier.store.scripts.host = largeScripts;
+        if (options.guard !== undefined) options.guard.caches = cachesOf(applier);
         const configurations = new ConfigurationHistory(active);
         const [first, last] = [applier.applied, recovered.entries.at(-1)?.slot ?? recovered.chosen];
         const replay = new Replay(log, applier, configurations, () =>

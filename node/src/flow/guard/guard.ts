@@ -1,13 +1,13 @@
 /**
  * Watches the real memory of the process, which can run ahead of the budget's accounts because of garbage and
  * fragmentation. V8 does not know the limit of a container, and would let garbage fill it. As memory runs
- * short, the guard collects garbage ever more often, then reports pressure:
+ * short, the guard collects garbage ever more often, makes caches give way, and then reports pressure:
  *
- *     collect ──► high: writers slow down ──► critical: growth is refused before it is proposed
+ *     collect ──► move values to disk ──► high: writers slow down ──► critical: growth is refused
  */
 import type { MemoryBudget } from '../../../lib/memory/budget.ts';
 import { type ExternalMemory, GarbageAllowance } from './garbage-allowance.ts';
-import type { MemoryPressure } from './pressure.ts';
+import type { Caches, MemoryPressure, RequestGuard } from './pressure.ts';
 import type { ProcessMemory } from './process-memory.ts';
 
 const MIB = 1024 * 1024;
@@ -16,6 +16,10 @@ export const KERNEL_BYTES = 16 * MIB;
 /** The pressure is high while the free memory is less than this many times the memory of one command. */
 const HIGH_COMMANDS = 1.25;
 const CRITICAL_COMMANDS = 0.5;
+/** Values make this much more room than is needed, so that they do not have to do so again at once. */
+const HEADROOM_COMMANDS = 0.25;
+/** A command that builds its reply in parts announces each one. Only an increase by this much is examined. */
+const EXPECTED_STEP_BYTES = 4 * MIB;
 /** Garbage may take this share of the memory that was free after the last collection. */
 const GARBAGE_SHARE = 1 / 6;
 const GARBAGE_BYTES_MIN = 4 * MIB;
@@ -43,7 +47,8 @@ export interface MemoryGuardOptions {
   readonly onChange: (level: PressureLevel, residentBytes: number) => void;
 }
 
-export class MemoryGuard implements MemoryPressure {
+export class MemoryGuard implements MemoryPressure, RequestGuard {
+  caches: Caches | undefined;
   /** While data is loaded, growth is not garbage, so the allowance for garbage stays unused. */
   isLoading = false;
   readonly #options: MemoryGuardOptions;
@@ -51,6 +56,8 @@ export class MemoryGuard implements MemoryPressure {
   #usableBytes = 0;
   #highBytes = 0;
   #criticalBytes = 0;
+  #headroomBytes = 0;
+  #expectedBytes = 0;
   #level: PressureLevel = 'normal';
   #processBytes = 0;
   /** The lowest resident memory since the last collection. Anything above it may be garbage. */
@@ -72,6 +79,7 @@ export class MemoryGuard implements MemoryPressure {
     this.#usableBytes = limitBytes - KERNEL_BYTES;
     this.#highBytes = this.#usableBytes - HIGH_COMMANDS * commandBytes;
     this.#criticalBytes = this.#usableBytes - CRITICAL_COMMANDS * commandBytes;
+    this.#headroomBytes = HEADROOM_COMMANDS * commandBytes;
     this.#nextMeasurementMs = -Infinity;
   }
 
@@ -99,10 +107,13 @@ export class MemoryGuard implements MemoryPressure {
       this.#noteCollected(Math.min(bytes, this.#lowestBytes + this.#garbageBytesMax()));
     }
     const becomesCritical = bytes > this.#criticalBytes && this.#criticalFromMs === undefined;
-    if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#collect();
+    if (becomesCritical || this.#isCollectionDue(bytes)) bytes = this.#makeRoom(this.#highBytes, 0);
     else if (bytes - this.#lowestBytes > this.#garbageBytesMax()) this.#beginCollection();
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
     this.#nextMeasurementMs = nowMs() + this.#intervalMs(bytes);
+    this.#expectedBytes = 0;
+    const spareBytes = this.#highBytes - this.#headroomBytes - bytes;
+    if (spareBytes > 0) this.caches?.allowValues(spareBytes);
     if (bytes <= this.#criticalBytes) this.#criticalFromMs = undefined;
     else this.#criticalFromMs ??= nowMs() + SWEEPING_MS;
     const isCritical = nowMs() >= (this.#criticalFromMs ?? Infinity);
@@ -111,6 +122,26 @@ export class MemoryGuard implements MemoryPressure {
     this.#level = level;
     this.#options.onChange(level, bytes);
   };
+
+  /** Makes room for memory that will be allocated before the next review. */
+  readonly expect = (bytes: number): void => {
+    if (bytes <= this.#expectedBytes + EXPECTED_STEP_BYTES) return;
+    this.#expectedBytes = bytes;
+    if (this.#measure() + bytes > this.#criticalBytes) this.#makeRoom(this.#criticalBytes, bytes);
+  };
+
+  /** Frees memory until `expectedBytes` more fit below `bytesMax`. Returns the resident memory afterwards. */
+  #makeRoom(bytesMax: number, expectedBytes: number): number {
+    const bytes = this.#collect();
+    const { caches } = this;
+    if (caches === undefined || bytes + expectedBytes <= bytesMax) return bytes;
+    const freedBytes = caches.moveValues(bytes + expectedBytes - bytesMax + this.#headroomBytes);
+    if (freedBytes === 0 && bytes + expectedBytes <= this.#criticalBytes) return bytes;
+    // V8 is still freeing the buffers of this collection, but has finished with those of the previous one.
+    const leftBytes = Math.min(this.#collect(), bytes - freedBytes);
+    if (leftBytes + expectedBytes > this.#criticalBytes) caches.dropOthers();
+    return leftBytes;
+  }
 
   #measure(): number {
     const { memory, socketBytes } = this.#options;

@@ -1,11 +1,12 @@
 /** Measures the data, and decides whether it may grow under the bounds that the cluster has agreed on. */
 import type { ErrorReply } from '../../../lib/redis/reply.ts';
-import { OUT_OF_MEMORY, TOO_MANY_KEYS, VOLUME_FULL } from '../error-replies.ts';
+import { CLIENTS_FILL_MEMORY, OUT_OF_MEMORY, TOO_MANY_KEYS, VOLUME_FULL } from '../error-replies.ts';
 import type { Ceiling } from '../keyspace/data-rules.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { ceilingBytes, QUOTA_OVERSHOOT } from '../state/data-ceilings.ts';
+import { QUOTA_OVERSHOOT, shareAt } from '../state/data-ceilings.ts';
 import type { DefinitionKind } from '../state/definitions.ts';
 import { databaseQuotaBytes, evictionPolicyOf, evictionSettingsOf } from '../state/eviction-settings.ts';
+import { LEFT_FREE, type MemoryAccount } from '../state/memory-account.ts';
 import { configuredQuotaBytes, enforcedSafeBytes, loggedSafeQuota } from '../state/safe-quota.ts';
 import { estimateEvictableBytes, evictableKeys, expiringBytes } from './evictable-keys.ts';
 import { residentBytesOf } from './resident-size.ts';
@@ -13,6 +14,7 @@ import type { DatabaseStorage } from './storage.ts';
 
 interface QuotaOwner {
   readonly state: ClusterState;
+  readonly account: MemoryAccount;
   readonly databases: {
     readonly usedBytes: number;
     readonly residentBytes: number;
@@ -55,11 +57,16 @@ export class Quota {
     return Math.min(this.usedBytes, Math.ceil((definitions.bytes + this.#residentBytes()) / RESIDENT_SHARE));
   }
 
-  /**
-   * The data size that every member can hold, or infinity if none is enforced. It lies between the safe quota
-   * and the volume quota, at the size at which keys like the present ones would fill their share of the memory.
-   */
+  /** The data size that every member can hold beside the other state, or infinity if none is enforced. */
   get capacityBytes(): number {
+    return Math.min(this.#soleCapacityBytes(), this.#owner.account.dataSizeLeaving(LEFT_FREE.writes));
+  }
+
+  /**
+   * The capacity while there is little other state. It lies between the safe quota and the volume quota, at the
+   * size at which keys like the present ones would fill their share of the memory.
+   */
+  #soleCapacityBytes(): number {
     const safe = loggedSafeQuota(this.#state);
     if (safe?.isEnforced !== true) return Infinity;
     if (safe.volumeBytes <= safe.bytes) return safe.bytes;
@@ -79,9 +86,11 @@ export class Quota {
     if (safe?.isEnforced !== true) return Infinity;
     const roomBytes =
       share * RESIDENT_SHARE * safe.bytes - this.#state.definitions.bytes - this.#residentBytes();
-    return Math.floor(
-      Math.max(share * safe.bytes, Math.min(share * safe.volumeBytes, this.usedBytes + roomBytes)),
+    const bytes = Math.max(
+      share * safe.bytes,
+      Math.min(share * safe.volumeBytes, this.usedBytes + roomBytes),
     );
+    return Math.floor(Math.min(bytes, share * this.#owner.account.dataSizeLeaving(LEFT_FREE.writes)));
   }
 
   /** A database that evicts counts with all its data, so that a cache stays in memory, unless a quota sets its size. */
@@ -112,9 +121,14 @@ export class Quota {
     return this.#roomUnder(this.capacityBytes);
   }
 
-  /** The part of `roomBytes` that is in memory, and so can also hold the old values of a transaction. */
-  get memoryRoomBytes(): number | undefined {
-    return this.#roomUnder(enforcedSafeBytes(this.#state));
+  /**
+   * The part of `roomBytes` that is in memory, and so can also hold the old values of a transaction. A request
+   * gets it in addition to its own memory. `freeBytes` is that of the account.
+   */
+  memoryRoomBytes(freeBytes: number): number | undefined {
+    if (freeBytes === Infinity) return this.#roomUnder(enforcedSafeBytes(this.#state));
+    const spareBytes = Math.max(0, Math.floor(freeBytes) - this.#owner.account.requestBytesMax(freeBytes));
+    return this.#roomUnder(this.usedBytes + spareBytes);
   }
 
   #roomUnder(bytesMax: number): number | undefined {
@@ -168,7 +182,14 @@ export class Quota {
 
   /** How much the data may grow before it reaches a ceiling. */
   roomBelow(ceiling: Ceiling): number {
-    return Math.max(0, ceilingBytes(this.#state, this.capacityBytes, ceiling) - this.usedBytes);
+    return Math.max(0, this.#ceilingBytes(ceiling) - this.usedBytes);
+  }
+
+  #ceilingBytes(ceiling: Ceiling): number {
+    return Math.min(
+      this.#soleCapacityBytes() * (1 + shareAt(this.#state.rules.ceilingMargins, ceiling)),
+      this.#owner.account.dataSizeLeaving(shareAt(LEFT_FREE, ceiling)),
+    );
   }
 
   /**
@@ -178,7 +199,7 @@ export class Quota {
    */
   exceedsCeiling(ceiling: Ceiling, addedBytes: number): boolean {
     if (addedBytes <= 0) return false;
-    const bytesMax = ceilingBytes(this.#state, this.capacityBytes, ceiling);
+    const bytesMax = this.#ceilingBytes(ceiling);
     const { usedBytes } = this;
     return usedBytes > bytesMax && (usedBytes - addedBytes > bytesMax || this.keptBytes > bytesMax);
   }
@@ -193,7 +214,8 @@ export class Quota {
 
   /** Whether `refusal` also applies to moves. Each adds little, but nothing else bounds their number. */
   get refusesMoves(): boolean {
-    return this.usedBytes > this.capacityBytes * (1 + this.#state.rules.movesMarginShare);
+    const bytesMax = this.#soleCapacityBytes() * (1 + this.#state.rules.movesMarginShare);
+    return this.usedBytes > Math.min(bytesMax, this.#owner.account.dataSizeLeaving(LEFT_FREE.workers));
   }
 
   /**
@@ -206,8 +228,11 @@ export class Quota {
     const { usedBytes } = this;
     const configuredBytes = configuredQuotaBytes(this.#state) || Infinity;
     const safeBytes = enforcedSafeBytes(this.#state);
-    if (usedBytes <= Math.min(configuredBytes, safeBytes) || usedBytes <= this.bytes || this.canEvict)
-      return undefined;
+    const fitsAlone =
+      usedBytes <= configuredBytes && (usedBytes <= safeBytes || usedBytes <= this.#soleCapacityBytes());
+    const fits = fitsAlone && usedBytes <= this.#owner.account.dataSizeLeaving(LEFT_FREE.writes);
+    if (fits || this.canEvict) return undefined;
+    if (fitsAlone) return CLIENTS_FILL_MEMORY;
     const volumeBytes = loggedSafeQuota(this.#state)?.volumeBytes ?? 0;
     if (usedBytes > configuredBytes || volumeBytes <= safeBytes) return OUT_OF_MEMORY;
     if (usedBytes > volumeBytes) return VOLUME_FULL;

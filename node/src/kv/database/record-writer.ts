@@ -215,7 +215,8 @@ export class RecordWriter {
     const { rules, recentDeletions } = this.#state;
     const deletions = rules.listsDeletions ? recentDeletions : this.#deletions;
     const hash = rules.listsDeletions ? storage.wideHashOf(key) : storage.hashOf(key);
-    storage.afterCommit(() => deletions.add(hash, existedAt));
+    if (storage.journal === undefined) deletions.add(hash, existedAt);
+    else storage.journal.listDeletion(deletions, hash, existedAt);
   }
 
   /** Must be the last part of a change, because it may end the command, which is then rolled back. */

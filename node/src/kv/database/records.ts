@@ -37,6 +37,8 @@ import { cursorMemory, indexMemory } from './index-memory.ts';
 /** Each change frees this many ids that were kept for closed readers, which takes a few microseconds. */
 const RECLAIMED_PER_CHANGE = 4;
 
+const NO_REVISION = -1;
+
 /** A collection with more leaves than this is not written together with its key. */
 const FIRST_PAGES_MAX = 16;
 
@@ -99,10 +101,10 @@ export class Records {
   /** The abandoned pages that an open view may still read. */
   readonly #abandonedInViews: number[] = [];
   readonly #recent = new RecentContents();
-  /**
-   * The records that stay in the heap after their deletion. The value is true once nothing else needs them.
-   */
-  readonly #retained = new Map<number, boolean>();
+  /** The deleted records that only a rollback needs, in the order in which nothing else needed them. */
+  #retained: number[] = [];
+  /** The records that have not changed after this revision are retained. */
+  #retainedThrough = NO_REVISION;
 
   /** The seed of the hash table is not part of the state. */
   constructor(hashSeed: number, host?: ColdHost) {
@@ -467,18 +469,26 @@ export class Records {
     this.byKey.reclaim(RECLAIMED_PER_CHANGE);
   }
 
-  /** Keeps the bytes of a record that is about to be deleted readable until `release`. */
-  retain(id: number): void {
-    this.#retained.set(id, false);
+  /** From now on, deleted records stay readable if they have not changed after this revision. */
+  retainThrough(revision: number): void {
+    this.#retainedThrough = revision;
   }
 
+  /** Frees a retained record early if it is the last one, so that a rollback reuses the memory as it goes. */
   release(id: number): void {
-    if (this.#retained.get(id) === true) this.heap.remove(id);
-    this.#retained.delete(id);
+    if (this.#retained.at(-1) === id) this.heap.remove(this.#retained.pop() as number);
+  }
+
+  releaseRetained(): void {
+    this.#retainedThrough = NO_REVISION;
+    if (this.#retained.length === 0) return;
+    for (const id of this.#retained) this.heap.remove(id);
+    this.#retained = [];
   }
 
   #free(id: number): void {
-    if (this.#retained.size > 0 && this.#retained.has(id)) this.#retained.set(id, true);
+    const revision = this.#retainedThrough;
+    if (revision !== NO_REVISION && this.heap.modifyRevisionOf(id) <= revision) this.#retained.push(id);
     else this.heap.remove(id);
   }
 

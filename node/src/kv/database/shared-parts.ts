@@ -1,4 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { MemoryAccount } from '../state/memory-account.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
 import type { ChangeFeed } from './changes/change-feed.ts';
 import type { Effects } from './changes/effects.ts';
@@ -9,6 +10,7 @@ import type { IndexUpdater } from '../keyspace/index-storage.ts';
 /** The parts of a store that a database uses but does not own. */
 export interface SharedParts {
   readonly state: ClusterState;
+  readonly account: MemoryAccount;
   readonly work: WorkMeter;
   /** See `Databases`. */
   readonly databases: { readonly cursorBytes: number };

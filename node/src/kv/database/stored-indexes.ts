@@ -45,8 +45,10 @@ export class StoredIndexes implements IndexStorage {
   }
 
   get cursorShare(): IndexStorage['cursorShare'] {
-    const bytes = Math.floor(this.#units.memoryBudgetBytes * CURSORS_BUDGET_SHARE);
-    return { bytes, freeBytes: Math.max(0, bytes - entriesIn(this.#shared.databases.cursorBytes)) };
+    const { account, databases } = this.#shared;
+    const takenBytes = entriesIn(databases.cursorBytes);
+    const bytes = Math.floor(account.stateBytesMax(takenBytes, account.budgetBytes * CURSORS_BUDGET_SHARE));
+    return { bytes, freeBytes: Math.max(0, bytes - takenBytes) };
   }
 
   get isReversible(): boolean {
@@ -100,8 +102,8 @@ export class StoredIndexes implements IndexStorage {
     const stepsMax = Number(settingOf(state.definitions, WORK_BUDGET_SETTING));
     if (work.counted * STEPS_PER_WORK > stepsMax)
       return `ERR indexing exceeds the work budget of ${stepsMax} steps; write less at a time, or raise ${WORK_BUDGET_SETTING} with CONFIG SET`;
-    if (units.changesBytes > units.memoryBudgetBytes)
-      return `ERR indexing exceeds the memory budget of ${units.memoryBudgetBytes} bytes; write less at a time, or give the replicas more memory`;
+    if (units.changesBytes > units.requestBytesMax)
+      return `ERR indexing exceeds the memory budget of ${units.requestBytesMax} bytes; write less at a time, or give the replicas more memory`;
     // A transaction or a script is checked against the ceiling when it ends.
     return !units.rollsBackAtLimit && units.exceedsCeiling ? OVER_CEILING.message : undefined;
   }

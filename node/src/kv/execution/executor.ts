@@ -97,7 +97,7 @@ export class Executor implements NestedExecutor {
    * a tag. Every replica executes such a request, even if it is a read.
    */
   begin(code: number, args: readonly string[], context: Context, tag?: SessionTag): Begun {
-    const { state, rules, work, effects, scripts } = this.#store;
+    const { rules, work, effects, scripts } = this.#store;
     const command = knownCommand(code);
     this.#reach = undefined;
     this.isOnce = false;
@@ -111,8 +111,8 @@ export class Executor implements NestedExecutor {
     if (isRead && code === INTERNAL.readAsUser) return this.#performAsUser(command, args, context, true);
     if (isRead) return this.#perform(command, args, context, true);
     if (code === INTERNAL.runUpload) {
-      const uploaded = state.uploads.take(args[0] as string, decodeUploaded);
-      if (uploaded !== undefined) return this.begin(Number(args[1]), uploaded, context, tag);
+      const begun = this.#beginUploaded(args, context, tag);
+      if (begun !== undefined) return begun;
       if (tag !== undefined) return this.#endWrite(UPLOAD_LOST);
     }
     if (code === INTERNAL.deliverPop) return this.#popForProcess(args, context);
@@ -129,6 +129,15 @@ export class Executor implements NestedExecutor {
     context: Context,
   ): Reply | PausedWrite {
     return this.begin(code, args, context, tag) as Reply | PausedWrite;
+  }
+
+  /** Returns undefined if a piece is missing. */
+  #beginUploaded([id = '', code]: readonly string[], context: Context, tag?: SessionTag): Begun | undefined {
+    const { state, units } = this.#store;
+    const bytes = state.uploads.decodedBytesOf(id);
+    units.expectBytes(bytes);
+    const args = state.uploads.take(id, decodeUploaded);
+    return args && units.withArguments(bytes, () => this.begin(Number(code), args, context, tag));
   }
 
   /** A pop never pauses. */
@@ -316,11 +325,9 @@ export class Executor implements NestedExecutor {
 
   /** A new collection counts against the memory budget only as far as there is no room for it. */
   #refuseMemory({ declaredBytes, storedBytes }: LongWork): ErrorReply | undefined {
-    const { keyspace, quota } = this.#store;
-    return refuseMemory(
-      keyspace,
-      declaredBytes + Math.max(0, storedBytes - (quota.memoryRoomBytes ?? Infinity)),
-    );
+    const { keyspace, quota, units } = this.#store;
+    const roomBytes = storedBytes === 0 ? 0 : quota.memoryRoomBytes(units.freeBytes);
+    return refuseMemory(keyspace, declaredBytes + Math.max(0, storedBytes - (roomBytes ?? Infinity)));
   }
 
   #shouldPause(command: Command, { cost, heldBytes }: LongWork): boolean {

@@ -99,7 +99,8 @@ export class SessionRequest {
   ) {
     const sent = clientCommand(code, args);
     const command = knownCommand(sent.code);
-    const budgetBytes = store.units.memoryBudgetBytes;
+    const { budgetBytes, stateRoomBytes } = store.account;
+    const room = { budgetBytes, stateRoomBytes };
     const isWaitingAgain = code === INTERNAL.beginWait && session.wait?.position === position;
     if (access === 'read') this.kind = kindOfRead(command, sent.args);
     else this.kind = isFinal ? 'final' : kindOfWrite(command, sent.args);
@@ -113,8 +114,8 @@ export class SessionRequest {
     this.#mayBeDivided = command.routing.division !== undefined && !store.rules.keepsUndividedRefusals;
     this.#revision = store.state.revision;
     this.#effectsMark = store.effects.mark();
-    this.replyBytesMax = keptReplyBytesMax(budgetBytes);
-    const roomBytes = store.state.gateways.roomFor(session, budgetBytes, store.rules.gatewayFairShare);
+    this.replyBytesMax = keptReplyBytesMax(room);
+    const roomBytes = store.state.gateways.roomFor(session, room, store.rules.gatewayFairShare);
     this.#roomBytes = Math.min(this.replyBytesMax, roomBytes);
   }
 

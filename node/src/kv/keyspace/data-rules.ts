@@ -65,6 +65,8 @@ export interface DataRules<Keyspace> {
   readonly rollsBackAtLimit: boolean;
   readonly fitsWorkBudget: (keyspace: Keyspace, cost: number) => boolean;
   readonly fitsMemoryBudget: (keyspace: Keyspace, bytes: number) => boolean;
+  /** See `MemoryAccount`. Without it, a request may use one memory budget, however much memory is free. */
+  readonly hasMemoryAccount: boolean;
   /** The memory budget, unless it follows from the memory of the members. */
   readonly fixedMemoryBudgetBytes: number | undefined;
   /** The temporary memory that all paused reads may hold together. */

@@ -197,10 +197,19 @@ export interface EffectSink {
 export interface AtomicUnitLimits {
   /** Whether a `limitError` rolls back what the current command has changed so far. */
   readonly rollsBackAtLimit: boolean;
-  /** The memory that one transaction or script may use. It is the same on every replica. */
+  /** The agreed memory budget. Unlike `requestBytesMax`, it does not depend on the data. */
   readonly memoryBudgetBytes: number;
-  /** The part of the budget that the script and the earlier commands of the transaction hold. */
+  /** The memory that the current request may use. It is the same on every replica. */
+  readonly requestBytesMax: number;
+  /** The part of it that the script and the earlier commands of the transaction hold. */
   readonly heldBytes: number;
+  /** How many times a reply counts while it is built. It is then copied into Lua values, or serialized. */
+  readonly replyCopies: number;
+  /**
+   * Announces that the command will build something of this size. Values may move to disk during the call, so the
+   * caller must not hold a view of one.
+   */
+  expectBytes(bytes: number): void;
   /** What the script has left of the work budget. Outside of a script it is the whole budget. */
   readonly stepsLeft: number;
   /**

@@ -49,7 +49,6 @@ import { createScriptGlobals, serverVariables } from '../scripts/script-globals.
 import { loadedScriptsLimits } from '../scripts/stored-scripts.ts';
 import { CEILING_MARGINS } from '../state/data-ceilings.ts';
 import { GATEWAY_FAIR_SHARE } from '../state/gateway-limits.ts';
-import { agreedScriptMemory } from '../state/script-memory.ts';
 import { freeBytes } from '../work/budgets.ts';
 import { STEPS_PER_COST } from '../work/long-work.ts';
 import { refuseLargeReply } from '../work/reply-size.ts';
@@ -88,6 +87,7 @@ export const CURRENT_RULES: StoreRules = {
   rollsBackAtLimit: true,
   fitsWorkBudget: ({ atomicUnit }, cost) => cost * STEPS_PER_COST <= atomicUnit.stepsLeft,
   fitsMemoryBudget: (keyspace, bytes) => bytes <= freeBytes(keyspace),
+  hasMemoryAccount: true,
   fixedMemoryBudgetBytes: undefined,
   pausedReadsBytesMax: ({ atomicUnit }) => atomicUnit.memoryBudgetBytes,
   fixedLimits: {},
@@ -177,9 +177,10 @@ export const CURRENT_RULES: StoreRules = {
   scriptingVersion: VERSION_FIELDS.REDIS_VERSION,
   loadedScriptsLimits,
   scriptBudget,
-  scriptFootprintBytesMax: agreedScriptMemory,
+  scriptFootprintBytesMax: ({ units }) => units.requestBytesMax,
   endRunaway,
   scriptStepsRemedy: `do the work in parts or raise ${WORK_BUDGET_SETTING} with CONFIG SET`,
+  scriptMemoryRemedy: 'give the replicas more memory or do the work in parts',
   openRedisLibraries,
 
   // The commands that scripts call.

@@ -5,6 +5,8 @@
 import type { StoreRules } from '../scope/store-scope.ts';
 
 export const VERSION_7: Partial<StoreRules> = {
+  hasMemoryAccount: false,
+  scriptMemoryRemedy: 'do the work in parts',
   passesLongReplies: false,
   guardsImports: false,
   hasCursorShare: false,

@@ -7,7 +7,6 @@ import type { LuaTable } from '../lua/values.ts';
 import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { Command, Context, KeyCountRules } from '../declaration/command.ts';
 import type { ChannelMessage } from '../keyspace/channel-message.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
 import type { Commands, QueuedCommand } from '../wrappers/multi-exec.ts';
 
 /** `Store` is a parameter because `StoreScope` contains this interface. Other files use `StoreRules`. */
@@ -55,11 +54,12 @@ export interface ExecutionRules<Store> extends KeyCountRules {
   readonly loadedScriptsLimits: (memoryBudgetBytes: number) => StoredScriptsLimits;
   readonly scriptBudget: (store: Store, name: string, stepsMax: number, nowMs: number) => ScriptBudget;
   /** The memory of a script, including the overhead of the host. */
-  readonly scriptFootprintBytesMax: (state: ClusterState) => number;
+  readonly scriptFootprintBytesMax: (store: Store) => number;
   /** Lowers the budget of later scripts, and returns the outcome of the one that was rolled back. */
   readonly endRunaway: (store: Store, runaway: Runaway, nowMs: number) => ErrorReply | BudgetExceeded;
-  /** The advice in the error of a script that has run out of steps. */
+  /** The advice in the error of a script that has run out of steps, or of memory. */
   readonly scriptStepsRemedy: string;
+  readonly scriptMemoryRemedy: string;
   /** Returns the code of the libraries in a `FUNCTION DUMP` of Redis or Valkey, or undefined if invalid. */
   readonly openRedisLibraries: (store: Store, payload: string) => string[] | undefined;
 

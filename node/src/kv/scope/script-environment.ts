@@ -14,7 +14,9 @@ export interface ScriptHost {
   readonly onFootprint?: FootprintListener;
   /** A script or a transaction of the log has done this much work, which a replay would repeat. */
   readonly onWork?: (units: number) => void;
-  /** A script has finished or has been compiled, and no longer needs this much memory. */
+  /** A command is about to build something of this size. */
+  readonly onExpected?: ((bytes: number) => void) | undefined;
+  /** A script that only reads has grown, or any script has finished or has been compiled. */
   readonly onGarbage?: ((bytes: number) => void) | undefined;
 }
 

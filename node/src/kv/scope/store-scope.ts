@@ -12,6 +12,7 @@ import { compileCommand, type Declaration } from '../declaration/declaration.ts'
 import type { ArgumentsOf } from '../declaration/syntax.ts';
 import type { Keyspace, Rules } from '../keyspace/keyspace.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
+import type { MemoryAccount } from '../state/memory-account.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Tallies } from '../state/tallies.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
@@ -32,6 +33,7 @@ export interface StoreScope {
   readonly state: ClusterState;
   readonly work: WorkMeter;
   readonly tallies: Tallies;
+  readonly account: MemoryAccount;
   readonly quota: Quota;
   readonly units: AtomicUnits;
   readonly scripts: ScriptEnvironment;

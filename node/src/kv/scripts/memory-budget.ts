@@ -1,16 +1,17 @@
-/** The memory that the current script may take. `state/script-memory.ts` holds the budget of the cluster. */
+/** The memory that the current script may take. `MemoryAccount` has the figure of the cluster. */
 import type { StoreScope } from '../scope/store-scope.ts';
 import { isExemptFromBudget } from '../state/safe-quota.ts';
 
 /** The step limit of release 0.2.0. See `stepsWithoutOverhead`. */
 const EXEMPT_STEPS = 40_000_000;
 
-/** Only one replica executes a read, so it may apply its own limit as well. */
-export function footprintBytesMax({ state, scripts, rules }: StoreScope): number {
-  const agreed = rules.scriptFootprintBytesMax(state);
-  return scripts.isReading && !isExemptFromBudget(state)
-    ? Math.min(agreed, scripts.host.affordableBytes)
-    : agreed;
+/** Only one replica executes a read, so it applies its own limit if it cannot afford the agreed budget. */
+export function footprintBytesMax(store: StoreScope): number {
+  const { state, scripts, rules, units } = store;
+  const agreed = rules.scriptFootprintBytesMax(store);
+  const { affordableBytes } = scripts.host;
+  const isTooSmall = scripts.isReading && affordableBytes < units.memoryBudgetBytes;
+  return isTooSmall && !isExemptFromBudget(state) ? Math.min(agreed, affordableBytes) : agreed;
 }
 
 /**

@@ -111,7 +111,7 @@ export function withinBudget<Result extends Reply | object>(
     bytes,
     footprintBytes: footprintBytesMax(store),
     stepsWithoutOverhead: allowed.stepsWithoutOverhead,
-    onFootprint: isReading ? undefined : host.onFootprint,
+    onFootprint: isReading ? host.onGarbage : host.onFootprint,
     reclaimsGarbage: allowed.reclaimsGarbage,
     seed: Math.floor(random * 2 ** 31),
     globals: rules.scriptGlobals[script.globals],
@@ -186,7 +186,7 @@ export function excessText({ resource, limit }: BudgetExceeded): string {
 }
 
 function remedyText(store: StoreScope, { resource }: BudgetExceeded): string {
-  return resource === 'steps' ? store.rules.scriptStepsRemedy : 'do the work in parts';
+  return resource === 'steps' ? store.rules.scriptStepsRemedy : store.rules.scriptMemoryRemedy;
 }
 
 /** Returns the message of a Lua error, prefixed with an error code. */

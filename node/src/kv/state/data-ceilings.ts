@@ -4,7 +4,6 @@
  * reached theirs do not stop the workers that would make room.
  */
 import type { Ceiling } from '../keyspace/data-rules.ts';
-import type { ClusterState } from './cluster-state.ts';
 
 /** The share of `Quota.capacityBytes` by which each ceiling exceeds it. */
 export const CEILING_MARGINS: Readonly<Record<Ceiling, number>> = {
@@ -13,11 +12,10 @@ export const CEILING_MARGINS: Readonly<Record<Ceiling, number>> = {
   workers: 1 / 8,
 };
 
-export function ceilingBytes(state: ClusterState, capacityBytes: number, ceiling: Ceiling): number {
-  // A computed property name would deoptimize the callers whenever another ceiling is first used.
-  const { general, pendingEntries, workers } = state.rules.ceilingMargins;
-  const margin = ceiling === 'general' ? general : ceiling === 'workers' ? workers : pendingEntries;
-  return capacityBytes * (1 + margin);
+/** A computed property name would deoptimize the callers whenever another ceiling is first used. */
+export function shareAt(shares: Readonly<Record<Ceiling, number>>, ceiling: Ceiling): number {
+  const { general, pendingEntries, workers } = shares;
+  return ceiling === 'general' ? general : ceiling === 'workers' ? workers : pendingEntries;
 }
 
 /** No ceiling lets the data exceed a quota by more than this factor. */

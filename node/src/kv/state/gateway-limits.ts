@@ -1,5 +1,11 @@
 /** Bounds the memory of gateways. All limits follow from the agreed memory budget, `budgetBytes`. */
 
+/** See `MemoryAccount`. */
+export interface StateRoom {
+  readonly budgetBytes: number;
+  readonly stateRoomBytes: number;
+}
+
 /** A gateway may always keep this many bytes of replies, whatever the others keep. */
 export const GATEWAY_RESERVE_BYTES = 32 * 1024;
 /** The memory of a session with its table entries, without the name of its user. */
@@ -31,16 +37,15 @@ export function gatewayBytesMax(budgetBytes: number): number {
   return Math.floor((budgetBytes * 3) / 8);
 }
 
-/** It is below the gateway's limit, so that the longest reply need not wait until the gateway is idle. */
-export function keptReplyBytesMax(budgetBytes: number): number {
-  return Math.floor(budgetBytes / 3);
+/**
+ * It is below the gateway's limit, so that the longest reply need not wait until the gateway is idle. A reply
+ * never waits for room in the account, which may not come.
+ */
+export function keptReplyBytesMax({ budgetBytes, stateRoomBytes }: StateRoom): number {
+  return Math.min(Math.floor(budgetBytes / 3), Math.max(SHORT_KEPT_REPLY_BYTES, stateRoomBytes));
 }
 
-export function gatewaysMax(budgetBytes: number): number {
-  return Math.max(2, Math.floor(budgetBytes / 4 / GATEWAY_RESERVE_BYTES));
-}
-
-/** The memory of all sessions, without their replies. */
+/** The memory of all sessions without their replies, and also that of the reserves of all gateways. */
 export function sessionsBytesMax(budgetBytes: number): number {
   return Math.floor(budgetBytes / 4);
 }

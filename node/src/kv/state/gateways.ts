@@ -12,6 +12,7 @@ import {
   RESUMABLE_SESSION_BYTES,
   SESSION_HEADROOM_FACTOR,
   sharedBytesMax,
+  type StateRoom,
   SHORT_KEPT_REPLY_BYTES,
 } from './gateway-limits.ts';
 import type { Waits } from './waits.ts';
@@ -105,6 +106,11 @@ export class Gateways {
     return this.#sessionsBytes;
   }
 
+  /** The memory of all sessions and replies, including the unused part of each gateway's reserve. */
+  get bytes(): number {
+    return this.#sessionsBytes + GATEWAY_RESERVE_BYTES * this.#byId.size + this.#sharedBytes;
+  }
+
   get keptBytes(): number {
     return this.#keptBytes;
   }
@@ -191,12 +197,15 @@ export class Gateways {
   }
 
   /** Returns the length of the longest reply that the session has room for now, which may be negative. */
-  roomFor({ gateway, keptBytes }: ResumableSession, budgetBytes: number, fairShare: number): number {
+  roomFor({ gateway, keptBytes }: ResumableSession, account: StateRoom, fairShare: number): number {
+    const { budgetBytes, stateRoomBytes } = account;
     const leftByOthers = Math.max(
       0,
       sharedBytesMax(budgetBytes) - this.#sharedBytes + beyondReserve(gateway),
     );
-    const limitBytes = GATEWAY_RESERVE_BYTES + Math.min(gatewayBytesMax(budgetBytes), leftByOthers);
+    const leftInAccount = stateRoomBytes + beyondReserve(gateway);
+    const limitBytes =
+      GATEWAY_RESERVE_BYTES + Math.min(gatewayBytesMax(budgetBytes), leftByOthers, leftInAccount);
     const claimedBytes = gateway.keptBytes + SESSION_HEADROOM_FACTOR * keptBytes;
     const roomBytes = Math.min(this.#bytesMax, limitBytes) - claimedBytes - KEPT_REPLY_BYTES;
     const isWithinShare = claimedBytes <= GATEWAY_RESERVE_BYTES + fairShare * leftByOthers;

@@ -17,11 +17,17 @@ export interface SafeQuota {
   readonly isEnforced: boolean;
   /** It is 0 before cluster version 8. */
   readonly volumeBytes: number;
+  /**
+   * The most that the connections and subscriptions of a member take beyond their own share. It is 0 before
+   * cluster version 8.
+   */
+  readonly clientBytes: number;
 }
 
 /** Returns the arguments of the internal command that sets it. */
-export function encodeSafeQuota({ bytes, isEnforced, volumeBytes }: SafeQuota): string[] {
-  return [String(bytes), isEnforced ? '1' : '0', ...(volumeBytes === 0 ? [] : [String(volumeBytes)])];
+export function encodeSafeQuota({ bytes, isEnforced, volumeBytes, clientBytes }: SafeQuota): string[] {
+  const later = volumeBytes + clientBytes === 0 ? [] : [volumeBytes, clientBytes];
+  return [bytes, Number(isEnforced), ...later].map(String);
 }
 
 export function setSafeQuota({ definitions }: ClusterState, args: readonly string[]): void {
@@ -29,9 +35,14 @@ export function setSafeQuota({ definitions }: ClusterState, args: readonly strin
 }
 
 const readSafeQuota = settingsReader((texts): SafeQuota | undefined => {
-  const [bytes, isEnforced, volumeBytes = 0] = texts.get(SETTING)?.split(' ') ?? [];
+  const [bytes, isEnforced, volumeBytes = 0, clientBytes = 0] = texts.get(SETTING)?.split(' ') ?? [];
   if (bytes === undefined) return undefined;
-  return { bytes: Number(bytes), isEnforced: isEnforced === '1', volumeBytes: Number(volumeBytes) };
+  return {
+    bytes: Number(bytes),
+    isEnforced: isEnforced === '1',
+    volumeBytes: Number(volumeBytes),
+    clientBytes: Number(clientBytes),
+  };
 });
 
 /** Returns undefined until the log has set one. */

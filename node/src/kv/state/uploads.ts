@@ -4,7 +4,7 @@
  *
  *     begin ──► waits for memory ──► admitted: piece, piece, … ──► run
  *
- * Uploads are admitted in the order in which they began, as long as they fit the memory budget together. Each
+ * Uploads are admitted in the order in which they began, as long as they fit the memory together. Each
  * reserves all its memory at once, so two half-finished uploads never wait for each other.
  */
 import { GrowingBytes } from '../growing-bytes.ts';
@@ -18,6 +18,7 @@ const NO_BYTES = Buffer.alloc(0);
 
 interface Upload {
   readonly bytes: number;
+  /** The memory of the decoded request. */
   readonly memoryBytes: number;
   /** How long its sender has been silent, as of the log time `agedAtMs`. */
   idleMs: number;
@@ -33,6 +34,12 @@ interface Upload {
  * bytes.
  */
 export type UploadImage = readonly string[];
+
+/** The memory for all uploads, and what one needs of it. */
+export interface UploadRoom {
+  readonly bytes: number;
+  bytesFor(upload: Pick<Upload, 'bytes' | 'memoryBytes'>): number;
+}
 
 /** The uploads at one moment. Their bytes stay in memory until `close`. */
 export interface UploadsImage extends Iterable<UploadImage> {
@@ -60,8 +67,12 @@ export class Uploads {
     return sum;
   }
 
+  decodedBytesOf(id: string): number {
+    return this.#byId.get(id)?.memoryBytes ?? 0;
+  }
+
   /** Registers an upload, or notes that its sender is still waiting. Returns whether it is admitted. */
-  begin(id: string, bytes: number, memoryBytes: number, budgetBytes: number, nowMs: number): boolean {
+  begin(id: string, bytes: number, memoryBytes: number, room: UploadRoom, nowMs: number): boolean {
     this.#dropEarlierProcesses(id);
     const upload = this.#byId.get(id) ?? {
       bytes,
@@ -74,10 +85,10 @@ export class Uploads {
     this.#byId.set(id, upload);
     let reservedBytes = 0;
     for (const each of this.#byId.values()) {
-      reservedBytes += each.memoryBytes;
+      reservedBytes += room.bytesFor(each);
       if (each === upload) break;
     }
-    return reservedBytes <= budgetBytes;
+    return reservedBytes <= room.bytes;
   }
 
   /** Returns false, and drops the upload, unless the piece continues it. */

@@ -49,14 +49,15 @@ export function overWorkBudget(keyspace: Keyspace): ErrorReply {
 
 /** Returns the part of the memory budget that the enclosing script or transaction has left. */
 export function freeBytes({ atomicUnit }: Keyspace): number {
-  return atomicUnit.memoryBudgetBytes - atomicUnit.heldBytes;
+  return atomicUnit.requestBytesMax - atomicUnit.heldBytes;
 }
 
 /** Returns an error if the command may not build something of this size. */
 export function refuseMemory(keyspace: Keyspace, bytes: number): ErrorReply | undefined {
-  if (bytes <= UNCHECKED_BYTES_MAX || keyspace.rules.fitsMemoryBudget(keyspace, bytes)) return undefined;
+  if (bytes <= UNCHECKED_BYTES_MAX) return undefined;
+  if (keyspace.rules.fitsMemoryBudget(keyspace, bytes)) return void keyspace.atomicUnit.expectBytes(bytes);
   return limitError(
-    `ERR too many elements: the command exceeds the memory budget of ${keyspace.atomicUnit.memoryBudgetBytes} bytes; use several commands, or give the replicas more memory`,
+    `ERR too many elements: the command exceeds the memory budget of ${keyspace.atomicUnit.requestBytesMax} bytes; use several commands, or give the replicas more memory`,
   );
 }
 

@@ -29,9 +29,10 @@ export function refuseBuilt(
 }
 
 export function refuseLargeReply(keyspace: Keyspace, bytes: number): ErrorReply | undefined {
-  if (bytes <= freeBytes(keyspace)) return undefined;
+  const builtBytes = keyspace.atomicUnit.replyCopies * bytes;
+  if (builtBytes <= freeBytes(keyspace)) return void keyspace.atomicUnit.expectBytes(builtBytes);
   return limitError(
-    `ERR the reply is too large for the memory budget of ${keyspace.atomicUnit.memoryBudgetBytes} bytes, request it in parts`,
+    `ERR the reply is too large for the memory budget of ${keyspace.atomicUnit.requestBytesMax} bytes, request it in parts`,
   );
 }
 

@@ -68,10 +68,11 @@ test('a transaction has the same commands whether or not some are packed', async
 test('the memory of a request includes its packed commands, also inside a wrapper', () => {
   const entries = packed(Array.from({ length: 1_000 }, () => ({ code: 2, args: ['k', 'v'] })));
   const args = encodeAsUser({ user: 'u', proof: 'p' }, INTERNAL.exec, encodeTransaction([], 0, entries));
-  assert.ok(requestMemoryBytes(INTERNAL.asUser, args) > 100_000);
+  assert.ok(requestMemoryBytes(INTERNAL.asUser, args, false) > 100_000);
 });
 
 test('a request that an older release accepted fits the smallest memory budget', () => {
   const members = Array.from({ length: 1_000_000 }, () => '12345678');
-  assert.ok(requestMemoryBytes(320, members) <= 16 * MIB);
+  assert.ok(requestMemoryBytes(320, members, false) <= 16 * MIB);
+  assert.ok(requestMemoryBytes(320, members, true) > 48_000_000);
 });

@@ -30,15 +30,16 @@ export function mayBeUploaded(bytes: number): boolean {
 }
 
 /**
- * Estimates the memory that a replica needs for the decoded request. A request that version 3 accepted fits
- * every budget, so that an upgrade refuses nothing that worked before.
+ * Estimates the memory that a replica needs for the decoded request. Unless `isExact` is set, a request that
+ * version 3 accepted fits every budget, as the cluster versions without an account of memory require.
  */
-export function requestMemoryBytes(code: number, args: readonly string[]): number {
+export function requestMemoryBytes(code: number, args: readonly string[], isExact: boolean): number {
   const bytes = encodedBytes(args);
   const sent = clientCommand(code, args);
   const isTransaction = sent.code === INTERNAL.exec;
   const packed = isTransaction ? packedArgumentCount(sent.args) : 0;
   const estimate = bytes + DECODED_ARGUMENT_BYTES * (args.length + packed);
+  if (isExact) return estimate;
   const hasOlderCount = isTransaction ? packed === 0 : sent.args.length <= OLDER_ARGUMENTS_MAX;
   return hasOlderCount && bytes <= OLDER_REQUEST_BYTES_MAX ? Math.min(estimate, BUDGET_BYTES_MIN) : estimate;
 }

@@ -72,7 +72,7 @@ export function replayLog(
       memory: memory.budget.shares,
       sharedCeiling: ceiling && { scriptMemory: ceiling.commandBytes, dataMemory: ceiling.dataBytes },
       memoryPressure: guard,
-      reviewMemory: guard.review,
+      guard,
       makeLinks,
     },
     (error, started) => {

@@ -60,6 +60,7 @@ export function makeClientServers(
     saves: new Saves(served, (done) => replica.snapshots.request(done), Date.now),
     passwords: access.passwords,
     memory: new ClientMemory(budget.shares.clientsBytes, REAL_LOOP),
+    reserve: replica.clientReserve,
     loadBalancer: options.loadBalancer,
     clock: Date.now,
   };
@@ -100,6 +101,8 @@ export function makeClientServers(
     listenPort: listenPorts.redisPort,
   });
   const clusterServer = new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort });
+  replica.clientReserve.countConnections = () => limiter.open + redisServer.streamCount;
+  limiter.hasMemory = replica.clientReserve.admitsConnection;
   return [...(sentinelServer === undefined ? [] : [sentinelServer]), redisServer, clusterServer, httpServer];
 }
 

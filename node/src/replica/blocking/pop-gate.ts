@@ -119,11 +119,11 @@ export class PopGate implements OutcomeObserver {
   }
 
   #hasRoom(bytes: number): boolean {
-    const { state, units } = this.#options.applier.store;
-    const budgetBytes = units.memoryBudgetBytes;
+    const { state, account } = this.#options.applier.store;
     const heldBytes = bytes > LOAD_BYTES_MAX ? state.deliveries.bytes : state.deliveries.load;
+    const budgetBytes = account.stateBytesMax(heldBytes, account.budgetBytes);
     return this.#loggedBytes === 0
-      ? heldBytes <= budgetBytes
+      ? heldBytes < budgetBytes
       : heldBytes + this.#loggedBytes + bytes <= BUDGET_SHARE * budgetBytes;
   }
 

@@ -135,8 +135,8 @@ export class WaitingReads {
   }
 
   #refuseMemory(bytes: number): ErrorReply | undefined {
-    const { state } = this.#store();
-    return refuseWait(state, state.waits.bytes + this.#bytes, bytes);
+    const store = this.#store();
+    return refuseWait(store, store.state.waits.bytes + this.#bytes, bytes);
   }
 
   /** Retries and times out reads. Called in every turn, after applying. Returns true if work remains. */

@@ -10,6 +10,7 @@
  * which take only a few bytes of the log.
  */
 import type { Observer } from '../../events/replica-events.ts';
+import type { RequestGuard } from '../../flow/guard/pressure.ts';
 import { SCRIPT_BUDGET_BYTES_DEFAULT, SCRIPT_BUDGET_BYTES_MAX } from '../../kv/state/script-memory.ts';
 import type { ScriptHost } from '../../kv/scope/script-environment.ts';
 import type { Slot } from '../../paxos/ballot.ts';
@@ -41,14 +42,15 @@ export interface LargeScriptsOptions {
    * `memory-agreement.ts`.
    */
   readonly memory: { readonly commandBytes: number };
-  /** Collects garbage if memory is short. It is called while a script grows, and when it has ended. */
-  readonly reviewMemory?: () => void;
+  /** It is called while a request grows, and when a script has ended. */
+  readonly guard?: RequestGuard;
   readonly observe: Observer;
 }
 
 export class LargeScripts implements ScriptHost {
   readonly #memory: LargeScriptsOptions['memory'];
-  readonly onGarbage: LargeScriptsOptions['reviewMemory'];
+  readonly onGarbage: ScriptHost['onGarbage'];
+  readonly onExpected: ScriptHost['onExpected'];
   readonly #applier: Pick<Applier, 'applied' | 'store'>;
   readonly #observe: Observer;
   /** For each footprint in MiB, the last slot in which a script reached it. */
@@ -65,7 +67,8 @@ export class LargeScripts implements ScriptHost {
   /** To be created before the log is replayed. */
   constructor(applier: Pick<Applier, 'applied' | 'store'>, options: LargeScriptsOptions) {
     this.#memory = options.memory;
-    this.onGarbage = options.reviewMemory;
+    this.onGarbage = options.guard?.review;
+    this.onExpected = options.guard?.expect;
     this.#applier = applier;
     this.#observe = options.observe;
     this.#unseenThrough = applier.applied;
@@ -75,12 +78,14 @@ export class LargeScripts implements ScriptHost {
     return this.#memory.commandBytes;
   }
 
-  readonly onFootprint = (bytes: number): void => {
+  readonly onFootprint = (footprintBytes: number): void => {
     // No timer runs during a script, and earlier garbage may occupy the memory that the script needs.
-    this.onGarbage?.();
+    this.onGarbage?.(footprintBytes);
+    // Whoever can afford the budget also has the memory that the account leaves free.
+    const bytes = Math.min(footprintBytes, this.#applier.store.account.budgetBytes);
     const slot = this.#applier.applied;
     this.#lastSlots.set(Math.ceil(bytes / MIB), slot);
-    if (bytes > SCRIPT_BUDGET_BYTES_DEFAULT) this.#wantsSnapshot = true;
+    if (footprintBytes > SCRIPT_BUDGET_BYTES_DEFAULT) this.#wantsSnapshot = true;
     if (bytes <= this.affordableBytes || slot === this.#lastWarnedSlot) return;
     this.#lastWarnedSlot = slot;
     const text =

@@ -40,6 +40,8 @@ export interface MemoryFigures {
   /** The largest data size in memory, and on disk. */
   readonly dataMemory?: number | undefined;
   readonly dataVolume?: number | undefined;
+  /** See `ClientReserve`. Unlike the others, it is not a capacity, and the largest one counts. */
+  readonly clientMemory?: number | undefined;
 }
 
 export interface MemoryAgreementOptions {
@@ -66,7 +68,7 @@ export class MemoryAgreement implements LeaderCommandSource {
   #proposedBytes: number | undefined;
   #proposedQuota: SafeQuota | undefined;
   #reportedBytes: number | undefined;
-  #reportedQuota: SafeQuota | undefined;
+  #reportedQuotaBytes: number | undefined;
   #reportedFlagBytes: number | undefined;
 
   constructor(core: Pick<Paxos, 'configurations'>, options: MemoryAgreementOptions) {
@@ -76,8 +78,8 @@ export class MemoryAgreement implements LeaderCommandSource {
   }
 
   /** Records the figures in a peer's hello. */
-  note(peer: ReplicaId, { scriptMemory, dataMemory, dataVolume }: MemoryFigures): void {
-    this.#figures.set(peer, { scriptMemory, dataMemory, dataVolume });
+  note(peer: ReplicaId, { scriptMemory, dataMemory, dataVolume, clientMemory }: MemoryFigures): void {
+    this.#figures.set(peer, { scriptMemory, dataMemory, dataVolume, clientMemory });
   }
 
   affordableBy(peer: ReplicaId): number | undefined {
@@ -157,8 +159,8 @@ export class MemoryAgreement implements LeaderCommandSource {
 
   #reviewQuota(): void {
     const quota = loggedSafeQuota(this.#options.applier.store.state);
-    if (quota === undefined || quota.isEnforced || isSameQuota(quota, this.#reportedQuota)) return;
-    this.#reportedQuota = quota;
+    if (quota === undefined || quota.isEnforced || quota.bytes === this.#reportedQuotaBytes) return;
+    this.#reportedQuotaBytes = quota.bytes;
     const text =
       `the smallest member can safely hold ${mebibytesText(quota.bytes)} of data, but this is not enforced, so clients can exhaust ` +
       `its memory. With ${ENFORCE_MEMORY_SETTING} auto, it will be enforced once the upgrade is finished and the data fits`;
@@ -178,7 +180,7 @@ export class MemoryAgreement implements LeaderCommandSource {
     const bytes = this.#smallest('dataMemory', current?.bytes, Infinity);
     if (bytes === Infinity) return undefined;
     const volumeBytes = this.#volumeQuota(current?.volumeBytes);
-    const wanted = { bytes, isEnforced: this.#isEnforced(), volumeBytes };
+    const wanted = { bytes, isEnforced: this.#isEnforced(), volumeBytes, clientBytes: this.#clientBytes() };
     return isSameQuota(wanted, current) ? undefined : wanted;
   }
 
@@ -189,6 +191,15 @@ export class MemoryAgreement implements LeaderCommandSource {
     const { state, quota } = this.#options.applier.store;
     const fits = quota.usedBytes <= Math.max(bytes, loggedSafeQuota(state)?.bytes ?? 0);
     return fits ? bytes : Math.max(bytes, currentBytes ?? 0);
+  }
+
+  #clientBytes(): number {
+    if (this.#core.configurations.version < SINCE.volumeQuota) return 0;
+    const { self, connected } = this.#options;
+    let bytes = 0;
+    for (const [id, { clientMemory = 0 }] of this.#figures)
+      if (id === self || connected.has(id)) bytes = Math.max(bytes, clientMemory);
+    return bytes;
   }
 
   #isEnforced(): boolean {
@@ -219,7 +230,10 @@ export class MemoryAgreement implements LeaderCommandSource {
 
 function isSameQuota(one: SafeQuota, other: SafeQuota | undefined): boolean {
   return (
-    one.bytes === other?.bytes && one.isEnforced === other.isEnforced && one.volumeBytes === other.volumeBytes
+    one.bytes === other?.bytes &&
+    one.isEnforced === other.isEnforced &&
+    one.volumeBytes === other.volumeBytes &&
+    one.clientBytes === other.clientBytes
   );
 }
 

@@ -1,10 +1,11 @@
-/** Corrects the memory figures of a replica's hello after its container or its volume has been resized. */
+/** Corrects the memory figures of a replica's hello after a resize, or while it has very many clients. */
 import type { MemoryBudget } from '../../../lib/memory/budget.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
 import type { PeerQueryApi } from '../replica-api.ts';
+import type { ClientReserve } from './client-reserve.ts';
 import type { MemoryAgreement } from './memory-agreement.ts';
 
-/** The further words are the sender's id, its `scriptMemory`, its `dataMemory` and its `dataVolume`. */
+/** The further words are the sender's id, and its `MemoryFigures`. */
 const QUERY = 'memory';
 
 export interface Volume {
@@ -16,6 +17,7 @@ export interface MemoryUpdatesOptions {
   readonly self: ReplicaId;
   readonly memory: MemoryBudget;
   readonly volume?: Volume | undefined;
+  readonly clientReserve: Pick<ClientReserve, 'wantedBytes'>;
   readonly peerQueries: PeerQueryApi;
   readonly memoryAgreement: Pick<MemoryAgreement, 'note'>;
 }
@@ -24,7 +26,7 @@ export class MemoryUpdates {
   readonly #options: MemoryUpdatesOptions;
   readonly #initialBytes: number;
   readonly #initialVolumeBytes: number | undefined;
-  #wasResized = false;
+  #hasChanged = false;
 
   constructor(options: MemoryUpdatesOptions) {
     const { memory, peerQueries, memoryAgreement } = options;
@@ -32,12 +34,13 @@ export class MemoryUpdates {
     this.#initialBytes = memory.limitBytes;
     this.#initialVolumeBytes = options.volume?.quotaBytes;
     peerQueries.handle(QUERY, (words) => {
-      const [peer = 0, scriptMemory = 0, dataMemory = 0, dataVolume = 0] = words.map(Number);
+      const [peer = 0, scriptMemory = 0, dataMemory = 0, dataVolume = 0, clientMemory = 0] =
+        words.map(Number);
       if (
         [peer, scriptMemory, dataMemory].every((each) => Number.isSafeInteger(each) && each > 0) &&
-        Number.isSafeInteger(dataVolume)
+        [dataVolume, clientMemory].every(Number.isSafeInteger)
       )
-        memoryAgreement.note(peer, { scriptMemory, dataMemory, dataVolume });
+        memoryAgreement.note(peer, { scriptMemory, dataMemory, dataVolume, clientMemory });
       return [];
     });
   }
@@ -47,16 +50,20 @@ export class MemoryUpdates {
    */
   review(): void {
     const { self, memory, volume, peerQueries, memoryAgreement } = this.#options;
-    this.#wasResized ||=
-      memory.limitBytes !== this.#initialBytes || volume?.quotaBytes !== this.#initialVolumeBytes;
-    if (!this.#wasResized) return;
+    const clientMemory = this.#options.clientReserve.wantedBytes;
+    this.#hasChanged ||=
+      clientMemory > 0 ||
+      memory.limitBytes !== this.#initialBytes ||
+      volume?.quotaBytes !== this.#initialVolumeBytes;
+    if (!this.#hasChanged) return;
     const dataVolume = volume?.quotaBytes ?? 0;
     memoryAgreement.note(self, {
       scriptMemory: memory.commandBytes,
       dataMemory: memory.dataBytes,
       dataVolume,
+      clientMemory,
     });
-    const words = [QUERY, self, memory.commandBytes, memory.dataBytes, dataVolume].map(String);
+    const words = [QUERY, self, memory.commandBytes, memory.dataBytes, dataVolume, clientMemory].map(String);
     for (const peer of peerQueries.peers) peerQueries.ask(peer, words, () => {});
   }
 }

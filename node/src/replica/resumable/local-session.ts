@@ -195,12 +195,11 @@ export class LocalSession implements AttachedSession, RequestOwner {
 
   /** A lower budget may have made the reply too large, which the next attempt reports. */
   #hasRoom(bytes: number): boolean {
-    const { state, units, rules } = this.#host.store;
+    const { state, account, rules } = this.#host.store;
     const { stored } = this;
-    const neededBytes = Math.min(bytes, keptReplyBytesMax(units.memoryBudgetBytes));
+    const neededBytes = Math.min(bytes, keptReplyBytesMax(account));
     return (
-      stored === undefined ||
-      state.gateways.roomFor(stored, units.memoryBudgetBytes, rules.gatewayFairShare) >= neededBytes
+      stored === undefined || state.gateways.roomFor(stored, account, rules.gatewayFairShare) >= neededBytes
     );
   }
 

@@ -36,13 +36,13 @@ export function dataStatus({ state, quota, databases, reclaimer, mover }: Store)
   };
 }
 
-export function gatewayStatus({ state: { gateways }, units }: Store): GatewayStatus {
+export function gatewayStatus({ state: { gateways }, account }: Store): GatewayStatus {
   return {
     count: gateways.size,
     sessions: gateways.sessionCount,
     sessionsBytes: gateways.sessionsBytes,
     keptBytes: gateways.keptBytes,
-    replyBytesMax: keptReplyBytesMax(units.memoryBudgetBytes),
+    replyBytesMax: keptReplyBytesMax(account),
   };
 }
 

@@ -180,7 +180,7 @@ export class StoreReplica implements ReplicaApi {
 
   limitInputs(): LimitInputs {
     const { version, scriptMemory } = this.status();
-    return { version, affordableBytes: scriptMemory.affordableBytes };
+    return { version, affordableBytes: scriptMemory.affordableBytes, requestBytes: 0 };
   }
 
   #answer(code: number, args: readonly string[], sink: ReplySink, token: number): void {

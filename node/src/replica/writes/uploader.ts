@@ -41,6 +41,8 @@ export interface UploaderOptions {
   readonly admitsPiece?: (bytes: number) => boolean;
   /** Called before the last step: see `Uploads.lend`. An empty array ends the loan. */
   readonly lend?: (id: string, args: readonly string[]) => void;
+  /** See `MemoryAccount.isKept`. */
+  readonly hasAccount?: () => boolean;
   /** Defaults to `PIECE_BYTES`. The simulator uses a few bytes. */
   readonly pieceBytes?: number;
 }
@@ -89,7 +91,7 @@ export class Uploader {
       code,
       args,
       bytes: encodedBytes(args),
-      memoryBytes: requestMemoryBytes(code, args),
+      memoryBytes: requestMemoryBytes(code, args, this.#options.hasAccount?.() === true),
       pieces: piecesOf(args, pieceBytes),
       sink,
       token,

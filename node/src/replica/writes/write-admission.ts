@@ -102,7 +102,8 @@ export class WriteAdmission {
       return true;
     };
     const lend = (id: string, args: readonly string[]): void => applier.store.state.uploads.lend(id, args);
-    this.uploader = new Uploader({ self, incarnation, admitsPiece, lend, write: this.#enqueue });
+    const hasAccount = (): boolean => applier.store.account.isKept;
+    this.uploader = new Uploader({ self, incarnation, admitsPiece, lend, hasAccount, write: this.#enqueue });
   }
 
   /** See `ReplicaApi.write`. */

@@ -34,6 +34,8 @@ import { type PortSharding, PortShards } from '../resp/cluster/port-shards.ts';
 import { RefusalCounts } from '../sharding/refusal-counts.ts';
 import { Topology, type TopologyOptions } from '../resp/topology.ts';
 import { UnauthenticatedClients } from '../resp/client/unauthenticated-clients.ts';
+import type { ServerContext } from '../resp/server-context.ts';
+import { CONNECTION_BYTES } from '../../../lib/memory/budget.ts';
 import { CLIENTS_BYTES_DEFAULT } from '../../flow/memory/limits.ts';
 
 export interface RespPortOptions extends TopologyOptions {
@@ -45,6 +47,8 @@ export interface RespPortOptions extends TopologyOptions {
   readonly observer: Observer | undefined;
   /** Shared by all Redis ports; by default this port has its own. */
   readonly memory?: ClientMemory;
+  /** By default connections and subscriptions have only their fixed limits. */
+  readonly reserve?: ServerContext['reserve'];
   /** Shared by all Redis ports, like `memory`. */
   readonly diagnostics?: Diagnostics;
   /** Shared by all Redis ports. By default this port has its own, which reaches no other replica. */
@@ -101,6 +105,9 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
   readonly clients = new Map<number, Connection>();
   readonly passwords: SecretFile | undefined;
   readonly clientsMax: number;
+  readonly reserve: ServerContext['reserve'];
+  /** The number of clients that come through gateways. */
+  streamCount = 0;
   readonly unauthenticated: UnauthenticatedClients;
   readonly usesTls: boolean;
   /** The bound port; 0 before `listen`. */
@@ -116,6 +123,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     this.#clientIds = environment.clientIds;
     this.usesTls = environment.usesTls;
     this.clientsMax = environment.clientsMax;
+    this.reserve = options.reserve ?? { roomBytes: Infinity };
     this.replica = options.replica;
     this.mode = options.mode;
     this.clock = options.clock;
@@ -154,7 +162,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
 
   /** Serves a new connection, which belongs to a client or to a gateway. */
   accept(transport: ClientTransport, remoteAddress: string, localAddress: string): void {
-    if (this.#admits())
+    if (this.#admits(true))
       return this.#add(new DirectConnection(transport, this.#newClient(remoteAddress, localAddress), this));
     transport.start({ received() {}, inputEnded() {}, drained() {}, closed() {} });
     transport.write(TOO_MANY_CLIENTS);
@@ -162,7 +170,7 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
   }
 
   acceptStream(stream: LinkStream, sessions: SessionsApi): GatewayConnection | undefined {
-    if (!this.#admits()) return undefined;
+    if (!this.#admits(this.reserve.roomBytes >= CONNECTION_BYTES)) return undefined;
     const { remoteAddress, localAddress, gateway } = stream.opening;
     const client = this.#newClient(remoteAddress, localAddress);
     this.unauthenticated.noteGateway(client, gateway);
@@ -197,9 +205,9 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
     this.observer?.({ kind: 'clientCut', reason: 'too-many' });
   }
 
-  /** Streams count as clients, although they have no sockets. */
-  #admits(): boolean {
-    if (this.clients.size < this.clientsMax) return true;
+  /** Streams count as clients, although they have no sockets. `ConnectionLimiter` checks the memory for sockets. */
+  #admits(hasMemory: boolean): boolean {
+    if (hasMemory && this.clients.size < this.clientsMax) return true;
     this.countRefusal();
     return false;
   }
@@ -222,12 +230,14 @@ export class RespPort implements DirectConnectionOwner, LinkHost {
 
   #list(connection: Connection): void {
     this.clients.set(connection.client.id, connection);
+    if (connection instanceof GatewayConnection) this.streamCount += 1;
     this.clusterClients.local.add(connection);
   }
 
   #unlist(connection: Connection): void {
     if (this.clients.get(connection.client.id) !== connection) return;
     this.clients.delete(connection.client.id);
+    if (connection instanceof GatewayConnection) this.streamCount -= 1;
     this.clusterClients.local.remove(connection);
   }
 

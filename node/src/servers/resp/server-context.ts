@@ -57,6 +57,8 @@ export interface ServerContext {
   readonly clusterClients: ClusterClients;
   /** How many connections the port accepts; other ports of the process may leave fewer. */
   readonly clientsMax: number;
+  /** See `ClientReserve`. */
+  readonly reserve: { readonly roomBytes: number };
   /** Undefined when clients need no password. */
   readonly passwords: SecretFile | undefined;
   readonly unauthenticated: UnauthenticatedClients;

@@ -174,7 +174,7 @@ test('the pieces of an upload make a snapshot due only when the upload has finis
   const uploads = cluster.members.map(({ emptyStore }) => emptyStore.state.uploads);
   const bytes = 2 * EVERY_BYTES;
   for (const each of uploads) {
-    each.begin('1-1-1', bytes, bytes, bytes, 0);
+    each.begin('1-1-1', bytes, bytes, { bytes, bytesFor: () => bytes }, 0);
     each.append('1-1-1', 0, 'v'.repeat(bytes));
   }
   await cluster.grow(bytes);
@@ -188,7 +188,7 @@ test('an unfinished upload does not postpone a snapshot that slow entries have m
   const cluster = await Cluster.start();
   const bytes = 2 * EVERY_BYTES;
   for (const { emptyStore } of cluster.members) {
-    emptyStore.state.uploads.begin('1-1-1', 2 * bytes, bytes, bytes, 0);
+    emptyStore.state.uploads.begin('1-1-1', 2 * bytes, bytes, { bytes, bytesFor: () => bytes }, 0);
     emptyStore.state.uploads.append('1-1-1', 0, 'v'.repeat(bytes));
   }
   await cluster.grow(EVERY_BYTES, false, 150_000);

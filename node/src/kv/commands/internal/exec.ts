@@ -18,8 +18,7 @@ import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { isShardRefusal } from '../../sharding/refusals.ts';
 import type { AbsentKey } from '../../state/recent-deletions.ts';
 import { textBytes } from '../../replies/reply-bytes.ts';
-import { TransactionReplies } from './transaction-replies.ts';
-import { heldRepliesBytesMax } from '../../replies/held-limit.ts';
+import { repliesBytesMax, TransactionReplies } from './transaction-replies.ts';
 
 // Whether it enlarges the data depends on the commands inside: see `growsData`.
 export const EXEC: Command = storeCommand({
@@ -132,7 +131,7 @@ function watchesHold(store: StoreScope, { watches, storeRevision }: Transaction)
 /** Returns an error as soon as any limit is reached, and leaves the rollback to the caller. */
 function executeWhole(store: StoreScope, commands: Commands, workMax: number, context: Context): Reply {
   const replies = new TransactionReplies(store, commands);
-  const budgetBytes = store.units.memoryBudgetBytes;
+  const budgetBytes = store.units.requestBytesMax;
   let keptBytes = 0;
   let mode: number | undefined;
   for (const { code, args } of commands) {
@@ -167,7 +166,7 @@ function executeWhole(store: StoreScope, commands: Commands, workMax: number, co
       replies.add(reply);
     }
     if (replies.areTooLong && (store.rules.limitsHeldReplies || store.scripts.isReading))
-      return tooLarge(`its replies exceeded ${heldRepliesBytesMax(budgetBytes)} bytes`);
+      return tooLarge(`its replies exceeded ${repliesBytesMax(store)} bytes`);
   }
   return replies.finish();
 }

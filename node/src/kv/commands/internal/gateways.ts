@@ -5,7 +5,7 @@ import { noNotifications } from '../../declaration/notifications.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import type { Delivery } from '../../state/deliveries.ts';
-import { gatewaysMax, sessionsBytesMax } from '../../state/gateway-limits.ts';
+import { GATEWAY_RESERVE_BYTES, sessionsBytesMax } from '../../state/gateway-limits.ts';
 import { type Gateway, NO_HANDLE, type ResumableSession, sessionBytes } from '../../state/gateways.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { resolveDeliveries } from './deliveries.ts';
@@ -104,10 +104,12 @@ function open(store: StoreScope, [name, number, attempt, user, clientId, timeout
     if (replaced.attempt > Number(attempt)) return SESSION_MOVED;
     removeAnswered(store, replaced);
   }
-  const budgetBytes = store.units.memoryBudgetBytes;
-  if (gateways.get(name) === undefined && gateways.size >= gatewaysMax(budgetBytes))
+  const { account } = store;
+  const fits = (ownBytes: number, addedBytes: number): boolean =>
+    ownBytes + addedBytes <= account.stateBytesMax(ownBytes, sessionsBytesMax(account.budgetBytes));
+  if (gateways.get(name) === undefined && !fits(gateways.size * GATEWAY_RESERVE_BYTES, GATEWAY_RESERVE_BYTES))
     return noRoom(`${gateways.size} gateways`);
-  if (gateways.sessionsBytes + sessionBytes(user) > sessionsBytesMax(budgetBytes))
+  if (!fits(gateways.sessionsBytes, sessionBytes(user)))
     return noRoom(`${gateways.sessionCount} resumable connections`);
   const id = gateways.nextNumber();
   const gateway = gateways.get(name) ?? gateways.addGateway(name, Number(timeoutMs), id);

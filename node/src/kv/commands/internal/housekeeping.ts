@@ -48,7 +48,7 @@ export const HOUSEKEEPING_COMMANDS: readonly Command[] = [
     },
   }),
   storeCommand({
-    syntax: 'kv.safequota bytes is-enforced [volume-bytes]',
+    syntax: 'kv.safequota bytes is-enforced [volume-bytes] [client-bytes]',
     summary: 'Set the data size that the smallest member can hold',
     group: 'internal',
     code: INTERNAL.safeQuota,

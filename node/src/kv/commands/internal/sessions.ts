@@ -43,8 +43,8 @@ export const SESSION_COMMANDS: readonly Command[] = [
 
 const EXISTS = new ErrorReply('ERR there is a session of this id already');
 
-function affordableBytes({ rules, units }: StoreScope): number {
-  return units.memoryBudgetBytes * rules.sessionsBudgetShare;
+function affordableBytes({ rules, account, state }: StoreScope): number {
+  return account.stateBytesMax(state.sessions.bytes, account.budgetBytes * rules.sessionsBudgetShare);
 }
 
 function open(store: StoreScope, [id]: Arguments<1>): Reply {

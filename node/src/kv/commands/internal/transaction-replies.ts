@@ -19,6 +19,11 @@ import { runsScript } from '../../wrappers/internal-codes.ts';
 import type { Commands } from '../../wrappers/multi-exec.ts';
 import { DeferredDigest } from './deferred-digest.ts';
 
+/** The limit of the serialized replies of the current transaction. */
+export function repliesBytesMax({ account, units }: StoreScope): number {
+  return account.isKept ? units.requestBytesMax : heldRepliesBytesMax(units.memoryBudgetBytes);
+}
+
 export class TransactionReplies {
   length = 0;
   last: Reply = null;
@@ -34,7 +39,7 @@ export class TransactionReplies {
     this.#commands = commands;
   }
 
-  /** Whether they exceed `heldRepliesBytesMax`. The answer is the same on every replica. */
+  /** Whether they exceed `repliesBytesMax`. The answer is the same on every replica. */
   get areTooLong(): boolean {
     return this.#long?.areTooLong === true;
   }
@@ -77,7 +82,7 @@ class LongReplies {
     this.#store = store;
     this.#count = commands.length;
     this.#serializedLength = this.#heldBytes = headerLength(commands.length);
-    this.#limitBytes = heldRepliesBytesMax(store.units.memoryBudgetBytes);
+    this.#limitBytes = repliesBytesMax(store);
     this.#isDigestOpen = isOnce || mayChangeDigest(store, commands);
     this.#neededBytes = neededReplyBytes === 0 && this.#isDigestOpen ? Infinity : neededReplyBytes;
   }

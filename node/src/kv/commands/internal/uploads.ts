@@ -4,7 +4,7 @@ import type { Command } from '../../declaration/command.ts';
 import type { Arguments } from '../../declaration/syntax.ts';
 import { COPIED_BYTES } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
-import { agreedScriptMemory } from '../../state/script-memory.ts';
+import type { UploadRoom } from '../../state/uploads.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
 
 /** No client sees this reply. The sender reports that the request was not executed. */
@@ -53,13 +53,24 @@ export const UPLOAD_COMMANDS: readonly Command[] = [
 ];
 
 /** Returns 1 if the pieces may follow, and 0 if the sender must ask again. */
-function begin({ state }: StoreScope, [id, bytes, memoryBytes]: Arguments<3>): Reply {
-  const budgetBytes = agreedScriptMemory(state);
-  if (Number(memoryBytes) <= budgetBytes)
-    return Number(state.uploads.begin(id, Number(bytes), Number(memoryBytes), budgetBytes, state.timeMs));
-  state.uploads.drop(id);
+function begin(store: StoreScope, [id, length, decodedLength]: Arguments<3>): Reply {
+  const { uploads, timeMs } = store.state;
+  const [bytes, memoryBytes] = [Number(length), Number(decodedLength)];
+  const room = roomOf(store);
+  const neededBytes = room.bytesFor({ bytes, memoryBytes });
+  if (neededBytes <= room.bytes) return Number(uploads.begin(id, bytes, memoryBytes, room, timeMs));
+  uploads.drop(id);
   return new ErrorReply(
-    `ERR this request was not executed, because it needs ${memoryBytes} bytes of memory and the smallest ` +
-      `replica allows only ${budgetBytes}: send it in parts, or give the replicas more memory`,
+    `ERR this request was not executed, because it needs ${neededBytes} bytes of memory and the smallest ` +
+      `replica allows only ${room.bytes}: send it in parts, or give the replicas more memory`,
   );
+}
+
+/** In the account, a request counts with its pieces, which exist until it has been decoded. */
+function roomOf({ account, state }: StoreScope): UploadRoom {
+  if (!account.isKept) return { bytes: account.budgetBytes, bytesFor: ({ memoryBytes }) => memoryBytes };
+  return {
+    bytes: account.requestBytesMax(account.freeBytes + state.uploads.receivedBytes()),
+    bytesFor: ({ bytes, memoryBytes }) => bytes + memoryBytes,
+  };
 }

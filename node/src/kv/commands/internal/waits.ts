@@ -96,7 +96,7 @@ function begin(store: StoreScope, waitArgs: Arguments<4>, context: Context): Rep
     return reply;
   }
   const { waits } = store.state;
-  const refusal = refuseWait(store.state, waits.bytes, waits.bytesToAdd({ args, plan }));
+  const refusal = refuseWait(store, waits.bytes, waits.bytesToAdd({ args, plan }));
   if (refusal !== undefined) return refusal;
   const ticket = isNew ? store.state.nextCreateSequence() : Number(previousTicket);
   waits.add({ process, number, ticket, code, args, plan, offeredAt: undefined });

@@ -49,6 +49,11 @@ export class ChangeFeed {
     return deferred;
   }
 
+  /** See `DeferredChanges.giveWay`. */
+  giveWay(): void {
+    this.#deferred?.giveWay();
+  }
+
   resume(): void {
     this.#sink = this.#listener;
     this.#deferred = undefined;

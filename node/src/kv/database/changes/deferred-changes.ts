@@ -21,16 +21,19 @@ interface Change extends Readonly<PutChange> {
 
 /** The memory of a buffered change without its key and values. */
 const CHANGE_BYTES = 160;
+/** The memory of a key in a set, without its name. */
+const KEY_BYTES = 80;
 
 export class DeferredChanges implements ChangeSink {
   readonly #listener: ChangeListener;
   #changes: Change[] = [];
   /**
    * Once the changes exceed the listener's limit, their values are dropped and only their keys remain, by
-   * database.
+   * database. If those exceed it too, `undefined` stands for all keys.
    */
   #keys: Map<number, Set<string | undefined>> | undefined;
   #bytes = 0;
+  #keysBytes = 0;
   #revision = 0;
 
   constructor(listener: ChangeListener) {
@@ -101,9 +104,20 @@ export class DeferredChanges implements ChangeSink {
   #dropValues(): void {
     const keys = (this.#keys ??= new Map<number, Set<string | undefined>>());
     for (const { kind, key, database } of this.#changes.splice(0)) {
-      const isAllKeys = kind === 'cleared' || kind === 'swapped';
-      keys.set(database, (keys.get(database) ?? new Set()).add(isAllKeys ? undefined : key));
+      const known = keys.get(database) ?? new Set();
+      if (known.has(undefined)) continue;
+      if (!known.has(key)) this.#keysBytes += KEY_BYTES + key.length;
+      const isAllKeys =
+        kind === 'cleared' || kind === 'swapped' || this.#keysBytes > this.#listener.revisionBytesMax;
+      keys.set(database, isAllKeys ? new Set([undefined]) : known.add(key));
     }
+  }
+
+  /** Frees the memory of all changes so far. The watches of their databases then end. */
+  giveWay(): void {
+    this.#bytes = this.#keysBytes = Infinity;
+    if (this.#changes.length > 0) this.#dropValues();
+    for (const database of this.#keys?.keys() ?? []) this.#keys?.set(database, new Set([undefined]));
   }
 }
 

@@ -51,6 +51,10 @@ const EFFECT_BYTES = 96;
 /** The effects of one command may always take this much, so that most need not look up their limit. */
 const EFFECTS_BYTES_MIN = 16 * 1024 * 1024;
 
+const GIVING_WAY_BYTES_MIN = 1024 * 1024;
+
+const OVERFLOW: Effect = { kind: 'overflow' };
+
 export class Effects {
   /** It is undefined while the log is replayed at startup, and no effect is kept then. */
   listener: ((effects: readonly Effect[]) => void) | undefined;
@@ -91,7 +95,17 @@ export class Effects {
     if (shard !== undefined && 'key' in effect && shard.mayBeForeign(effect.database, effect.key)) return;
     this.#bytes += EFFECT_BYTES + textBytes;
     this.#hasOverflowed = this.#bytes > EFFECTS_BYTES_MIN && this.#bytes > this.#bytesMax();
-    this.#gathered.push(this.#hasOverflowed ? { kind: 'overflow' } : effect);
+    this.#gathered.push(this.#hasOverflowed ? OVERFLOW : effect);
+  }
+
+  /** Frees the memory of the current command's effects if they take much, as if they had overflowed. */
+  giveWay(): void {
+    if (this.#bytes <= GIVING_WAY_BYTES_MIN) return;
+    const gathered = this.#gathered;
+    for (let index = this.#kept; index < gathered.length; index += 1)
+      if (gathered[index]?.kind !== 'message') gathered[index] = OVERFLOW;
+    this.#bytes = 0;
+    this.#hasOverflowed = true;
   }
 
   /** Returns the sink for the commands of one database, whose number may change. */

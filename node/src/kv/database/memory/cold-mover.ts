@@ -1,8 +1,9 @@
 /**
  * Decides when the values of a store move to disk, and from which heap. Nothing moves while the data fits in
- * the memory for data. Most steps run between commands. A command that outruns them takes steps itself, in
+ * the memory for data, and nothing else needs that. Most steps run between commands. A command that outruns them takes steps itself, in
  * proportion to the memory that it takes.
  */
+import { noteProgress } from '../../../../lib/progress-counter.ts';
 import type { ColdTier } from '../../heap/cold/cold-tier.ts';
 import { emptySlabs, mergeRuns, type Move } from '../../heap/cold/moves.ts';
 import type { Runs } from '../../heap/cold/runs.ts';
@@ -38,6 +39,8 @@ export class ColdMover implements ColdHost {
   #merging: Task | undefined;
   /** After the disk has refused a write, the memory must grow by this much before the next attempt. */
   #pauseBytes = 0;
+  /** The memory that the records may take while the process is short of it. */
+  #allowedBytes = Infinity;
 
   constructor(owner: MoverOwner, tier: ColdTier) {
     this.#owner = owner;
@@ -75,8 +78,31 @@ export class ColdMover implements ColdHost {
     }
   }
 
+  /** See `Caches.moveValues`. It may be called within a command. */
+  giveWay(bytes: number): number {
+    const { allRecords } = this.#owner.reclaimer;
+    const takenBytes = takenBytesOf(allRecords);
+    this.#allowedBytes = takenBytes - bytes;
+    for (let visited = 0; visited < VISITED_PER_GROWN * takenBytes; visited += this.tier.stepBytes) {
+      noteProgress();
+      if (this.#empty(allRecords) === undefined) break;
+    }
+    return Math.max(0, takenBytes - takenBytesOf(allRecords));
+  }
+
+  /** See `Caches.allowValues`. */
+  allow(bytes: number): void {
+    if (this.#allowedBytes === Infinity) return;
+    const allowedBytes = Math.max(this.#allowedBytes, takenBytesOf(this.#owner.reclaimer.allRecords) + bytes);
+    this.#allowedBytes = allowedBytes < OVERDRAWN_SHARE * this.tier.shareBytes ? allowedBytes : Infinity;
+  }
+
   /** The memory that the records and their indexes may take before a run is begun. */
   #limitBytes(): number {
+    return Math.min(this.#allowedBytes, this.#shareBytes());
+  }
+
+  #shareBytes(): number {
     const { shareBytes, bufferBytes, runBytes, figures } = this.tier;
     if (this.#owner.quota.usedBytes > shareBytes) return shareBytes - bufferBytes - runBytes;
     return figures.runs === 0 ? Infinity : OVERDRAWN_SHARE * shareBytes - bufferBytes - runBytes;

@@ -4,7 +4,7 @@ import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { IndexingRefusal, OUT_OF_MEMORY, OVER_CEILING } from '../../error-replies.ts';
 import type { Ceiling } from '../../keyspace/data-rules.ts';
 import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
-import { agreedScriptMemory } from '../../state/script-memory.ts';
+import type { ScriptHost } from '../../scope/script-environment.ts';
 import type { Quota } from '../quota.ts';
 import type { SharedParts } from '../shared-parts.ts';
 import { UndoJournal } from './undo-journal.ts';
@@ -31,6 +31,7 @@ interface Uncommitted {
 }
 
 interface UnitOwner extends SharedParts {
+  readonly scripts: SharedParts['scripts'] & { readonly host: Pick<ScriptHost, 'onExpected'> };
   /** See `Databases`. */
   readonly databases: SharedParts['databases'] & {
     readonly journal: UndoJournal | undefined;
@@ -49,6 +50,9 @@ export class AtomicUnits implements AtomicUnitLimits {
   #isInScript = false;
   /** The size of the data when the journal was opened, and the room that it had then (`Quota.memoryRoomBytes`). */
   #freeDataBytes = 0;
+  /** `requestBytesMax` when the journal was opened. */
+  #requestBytesMax = 0;
+  #argumentsBytes = 0;
   /** The size of all databases when the journal was opened. Definitions check the ceiling themselves. */
   #startBytes = 0;
   #ceiling: Ceiling = 'general';
@@ -81,7 +85,35 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   get memoryBudgetBytes(): number {
-    return agreedScriptMemory(this.#shared.state);
+    return this.#shared.account.budgetBytes;
+  }
+
+  get requestBytesMax(): number {
+    const { account, databases } = this.#shared;
+    return databases.journal === undefined ? account.requestBytesMax(this.freeBytes) : this.#requestBytesMax;
+  }
+
+  /** The memory that the account leaves free beside the arguments of the current request. */
+  get freeBytes(): number {
+    return this.#shared.account.freeBytes - this.#argumentsBytes;
+  }
+
+  /** Runs a request whose arguments take this much memory. */
+  withArguments<Result>(bytes: number, request: () => Result): Result {
+    this.#argumentsBytes = bytes;
+    try {
+      return request();
+    } finally {
+      this.#argumentsBytes = 0;
+    }
+  }
+
+  get replyCopies(): number {
+    return this.#shared.account.isKept ? 2 : 1;
+  }
+
+  expectBytes(bytes: number): void {
+    this.#shared.scripts.host.onExpected?.(bytes);
   }
 
   get heldBytes(): number {
@@ -261,15 +293,17 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   #withJournal<Result>(part: () => Result, mustUndo: (result: Result) => boolean): Result {
-    const { state, effects, changes, databases } = this.#shared;
+    const { state, effects, changes, databases, account } = this.#shared;
     assert(databases.journal === undefined, 'undo-is-whole: one journal holds all changes of a command');
     // A library is loaded, which changes no data, before its function is called.
     if (this.#uncommitted !== undefined) this.#commitHeld();
     const { revision, createSequence } = state;
     const effectsMark = effects.mark();
-    const journal = new UndoJournal(revision);
+    const journal = new UndoJournal(revision, state.rules.hasMemoryAccount);
     databases.beginJournal(journal);
-    this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.memoryRoomBytes ?? 0);
+    const { freeBytes } = this;
+    this.#requestBytesMax = account.requestBytesMax(freeBytes);
+    this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.memoryRoomBytes(freeBytes) ?? 0);
     this.#startBytes = databases.usedBytes;
     this.#ceiling = 'general';
     const deferred = changes.defer();

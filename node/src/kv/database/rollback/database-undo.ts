@@ -2,7 +2,7 @@
 import { noteProgress } from '../../../../lib/progress-counter.ts';
 import { type Contents, valueOfContents } from '../../pages/collection-value.ts';
 import { WORD_BYTES, wordText } from '../../pages/page-layout.ts';
-import { type KeyRecord, withValue } from '../../heap/key-record.ts';
+import { type KeyRecord, type RecordImage, withValue } from '../../heap/key-record.ts';
 import type { StoredType } from '../../heap/value-type.ts';
 import type { Records } from '../records.ts';
 import { textOf, type ValueCopies, type ValueCopy } from './value-copies.ts';
@@ -10,9 +10,8 @@ import type { KeyChange, StoredIndex } from '../../keyspace/index-storage.ts';
 
 interface KeptRecord {
   readonly head: KeyRecord<StoredType>;
-  /** Unless the value was overwritten, the current record or the retained one still holds it. */
-  readonly change: KeyChange;
-  readonly overwritten: ValueCopy | Contents;
+  /** It is undefined if only the expiry time has changed, so that the current record still holds the value. */
+  readonly overwritten: ValueCopy | Contents | undefined;
 }
 
 /** One of the first changes within pages. Later ones copy whole pages, each at most once. */
@@ -46,17 +45,21 @@ export class DatabaseUndo {
   readonly #searchIndexes: readonly StoredIndex[];
   readonly #expiredKeys: number;
   readonly #copies: ValueCopies;
-  /** The keys that were created and the previous states of records, in the order of the changes. */
-  readonly #keys: (string | KeptRecord)[] = [];
+  readonly #revision: number;
+  /**
+   * In the order of the changes: the keys that were created, the previous states of records, and the ids of the
+   * records that were deleted unchanged, which stay in the heap.
+   */
+  readonly #keys: (string | KeptRecord | number)[] = [];
   /** The records whose expiry time alone has changed so far, so that their values have not been copied. */
   #withoutValue: Set<number> | undefined;
   /** The previous content of each changed page, or undefined if the page is new. */
   #pages: Map<number, KeptPage | undefined> | undefined;
   /** All edits of a page were made before it entered `#pages`. */
   #lastEdit: PageEdit | undefined;
-  #hasRemoved = false;
 
-  constructor(storage: RestoredStorage, copies: ValueCopies) {
+  constructor(storage: RestoredStorage, copies: ValueCopies, revision: number) {
+    this.#revision = revision;
     this.#storage = storage;
     this.records = storage.records;
     this.#contentBytes = storage.records.contentBytes;
@@ -66,24 +69,23 @@ export class DatabaseUndo {
   }
 
   commit(): void {
-    if (!this.#hasRemoved) return;
-    for (const entry of this.#keys)
-      if (typeof entry !== 'string' && entry.change === 'removal') this.records.release(entry.head.id);
+    this.records.releaseRetained();
   }
 
   undo(): void {
     const { records } = this;
     const storage = this.#storage;
     const { heap } = records;
-    for (const entry of this.#keys.toReversed()) {
+    for (let entry = this.#keys.pop(); entry !== undefined; entry = this.#keys.pop()) {
       noteProgress();
-      const key = typeof entry === 'string' ? entry : entry.head.key;
+      const image = typeof entry === 'string' ? undefined : this.#imageOf(entry);
+      const key = image?.key ?? (entry as string);
       const id = records.idOf(key);
-      const image = typeof entry === 'string' ? undefined : withValue(entry.head, this.#takeValue(entry, id));
       if (id >= 0) records.remove(id, key);
       // The record returns under another id. Open views keep the old one, as after any deletion.
       if (image !== undefined) records.add(image);
     }
+    records.releaseRetained();
     for (const [page, kept] of this.#pages ?? []) {
       noteProgress();
       if (kept === undefined) {
@@ -113,18 +115,20 @@ export class DatabaseUndo {
     const { id, key } = record;
     const lacksValue = change !== 'expiry' && this.#withoutValue?.delete(id) === true;
     if (!isFirstChange && !lacksValue) return 0;
+    if (isFirstChange && change === 'removal') {
+      this.records.retainThrough(this.#revision);
+      this.#keys.push(id);
+      return key.length + this.records.heap.valueBytesOf(id);
+    }
     const isCollection = isFirstChange && record.type !== 'string';
     // For a string in pieces, `record` describes the string instead of what is stored.
     const head = isCollection ? record : this.records.heap.read(id, key);
-    let overwritten: KeptRecord['overwritten'] = '';
+    let overwritten: KeptRecord['overwritten'];
     if (change === 'expiry') (this.#withoutValue ??= new Set()).add(id);
-    else if (change === 'removal') {
-      this.records.retain(id);
-      this.#hasRemoved = true;
-    } else if (isCollection && this.#copies.reserveInHeap(head.valueBytes))
+    else if (isCollection && this.#copies.reserveInHeap(head.valueBytes))
       overwritten = this.records.contentsOf(id);
     else overwritten = this.#copies.add(this.records.heap, id);
-    this.#keys.push({ head, change, overwritten });
+    this.#keys.push({ head, overwritten });
     return change === 'expiry' ? 0 : key.length + head.valueBytes;
   }
 
@@ -152,14 +156,18 @@ export class DatabaseUndo {
     this.#lastEdit = { page, revision, position, removed, insertedBytes, earlier: this.#lastEdit };
   }
 
-  /** `presentId` identifies the record that holds the key now that all later changes are undone. */
-  #takeValue({ head, change, overwritten }: KeptRecord, presentId: number): string {
-    if (change === 'value')
-      return typeof overwritten === 'object' && 'buffer' in overwritten
-        ? textOf(overwritten)
-        : valueOfContents(overwritten);
-    const text = this.records.heap.valueOf(change === 'expiry' ? presentId : head.id);
-    if (change === 'removal') this.records.release(head.id);
-    return text;
+  /** All later changes must have been undone. */
+  #imageOf(entry: KeptRecord | number): RecordImage {
+    const { records } = this;
+    const { heap } = records;
+    if (typeof entry === 'number') {
+      const image = withValue(heap.read(entry), heap.valueOf(entry));
+      records.release(entry);
+      return image;
+    }
+    const { head, overwritten } = entry;
+    if (overwritten === undefined) return withValue(head, heap.valueOf(records.idOf(head.key)));
+    const isCopy = typeof overwritten === 'object' && 'buffer' in overwritten;
+    return withValue(head, isCopy ? textOf(overwritten) : valueOfContents(overwritten));
   }
 }

@@ -22,8 +22,14 @@ import type { KeyChange } from '../../keyspace/index-storage.ts';
 const CREATED_BYTES = 80;
 /** The same for the first change of an existing key. */
 const CHANGED_BYTES = 256;
-/** A deletion adds an action for the commit. */
+/** The deletion of a key that has not changed keeps four numbers, in arrays with spare capacity. */
+const DELETED_BYTES = 48;
+/** Any other deletion, and the pages of a deleted collection, count this much for their actions at the commit. */
 const REMOVED_BYTES = 128;
+
+interface DeletionList {
+  add(hash: number, revision: number): void;
+}
 
 export class UndoJournal implements PageJournal {
   /** What scripts are charged for the values that are kept here. It is the same on every replica. */
@@ -49,13 +55,20 @@ export class UndoJournal implements PageJournal {
   #onCommit: (() => void)[] | undefined;
   #onUndo: (() => void)[] | undefined;
 
-  constructor(revision: number) {
+  /** The hash and the revision of each deleted key, for `#deletions`. */
+  #deleted: number[] | undefined;
+  #deletions: DeletionList | undefined;
+  /** Older cluster versions charge each deletion like a change. */
+  readonly #chargesDeletionsExactly: boolean;
+
+  constructor(revision: number, chargesDeletionsExactly: boolean) {
     this.#revision = revision;
+    this.#chargesDeletionsExactly = chargesDeletionsExactly;
   }
 
   /** Must be called once for each database, before it changes. */
   cover(storage: RestoredStorage): void {
-    const database = new DatabaseUndo(storage, this.#copies);
+    const database = new DatabaseUndo(storage, this.#copies, this.#revision);
     if (this.#first === undefined) this.#first = database;
     else (this.#others ??= new Map()).set(storage.records.heap, database);
   }
@@ -69,6 +82,16 @@ export class UndoJournal implements PageJournal {
     this.#first?.commit();
     this.#others?.forEach((database) => database.commit());
     if (this.#onCommit !== undefined) for (const action of this.#onCommit) action();
+    const deleted = this.#deleted;
+    if (deleted === undefined) return;
+    for (let at = 0; at < deleted.length; at += 2)
+      this.#deletions?.add(deleted[at] as number, deleted[at + 1] as number);
+  }
+
+  /** Adds a deletion to the list at the commit. All deletions of a journal go to the same list. */
+  listDeletion(deletions: DeletionList, hash: number, revision: number): void {
+    this.#deletions = deletions;
+    (this.#deleted ??= []).push(hash, revision);
   }
 
   undo(): void {
@@ -137,8 +160,12 @@ export class UndoJournal implements PageJournal {
     // The listener gets the values before and after the change.
     if (record.type === 'string') this.bytes += 2 * record.valueBytes;
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
-    if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
-    if (change === 'removal') this.overheadBytes += REMOVED_BYTES;
+    if (isFirstChange && change === 'removal' && this.#chargesDeletionsExactly) {
+      this.overheadBytes += DELETED_BYTES + (heap.pointsToPages(id) ? REMOVED_BYTES : 0);
+    } else {
+      if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
+      if (change === 'removal') this.overheadBytes += REMOVED_BYTES;
+    }
     this.keptBytes += this.#partOf(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
     const copiedBytes = isFirstChange ? heap.valueBytesOf(id) : 0;
     this.bytes += copiedBytes;

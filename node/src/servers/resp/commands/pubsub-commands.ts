@@ -144,7 +144,8 @@ function refuseNames(
   const { subscriptions } = server.replica.broker;
   const addedBytes = subscriptions.bytesToAdd(kind, names);
   if (addedBytes === 0 || subscriptions.bytes + addedBytes <= UNCHECKED_BYTES_MAX) return undefined;
-  const bytesMax = server.topology.status().scriptMemory.budgetBytes;
+  const { budgetBytes } = server.topology.status().scriptMemory;
+  const bytesMax = Math.min(budgetBytes, subscriptions.bytes + Math.max(0, server.reserve.roomBytes));
   if (subscriptions.bytes + addedBytes <= bytesMax) return undefined;
   return new ErrorReply(
     `OOM the subscriptions of the cluster would use more than ${bytesMax} bytes of memory: subscribe to fewer channels, or give the replicas more memory`,

@@ -65,7 +65,7 @@ export class ScriptedReplica implements ReplicaApi {
 
   limitInputs(): LimitInputs {
     const { version, scriptMemory } = this.status();
-    return { version, affordableBytes: scriptMemory.affordableBytes };
+    return { version, affordableBytes: scriptMemory.affordableBytes, requestBytes: 0 };
   }
 
   /** Resolves with all calls as text when there are `count` of them. */
