@@ -18,6 +18,9 @@ export const EXTENDED_STRING_BYTES_MAX = 512 * 1024 * 1024;
 /** The maximum size of a stream entry: that of a request. It is read as one string. */
 export const STREAM_ENTRY_BYTES_MAX = 384 * 1024 * 1024;
 
+/** Redis's default for `stream-node-max-bytes`. */
+export const STREAM_BLOCK_BYTES_MAX = 4096;
+
 /**
  * The maximum length of a new key, also in the HTTP API. Keys are compared, matched against patterns and
  * copied into listings far more often than values. Longer keys that an older release accepted can still be

@@ -137,6 +137,8 @@ export interface DataRules<Keyspace> {
     count: number,
   ) => Generator<undefined, Reply | LazyReply, undefined>;
   readonly streamEntryBytesMax: number;
+  /** A block of approximate trimming ends before the entry with which it would exceed this size. */
+  readonly streamBlockBytesMax: number;
   /** Whether `XADD` and `XTRIM` accept this deletion policy. */
   readonly isTrimPolicy: (keyword: string) => boolean;
   /** Whether `+` means the last entry to `XREAD`, and has an error of its own in `XREADGROUP`. */

@@ -38,6 +38,7 @@ import {
   KEYS_UNSORTED_MAX,
   LONG_STRING_BYTES_MAX,
   RECORD_BYTES,
+  STREAM_BLOCK_BYTES_MAX,
   STREAM_ENTRY_BYTES_MAX,
   WORK_BUDGET_SETTING,
 } from '../limits.ts';
@@ -126,6 +127,7 @@ export const CURRENT_RULES: StoreRules = {
   omittedValueBytes: () => 0,
   readChoice,
   streamEntryBytesMax: STREAM_ENTRY_BYTES_MAX,
+  streamBlockBytesMax: STREAM_BLOCK_BYTES_MAX,
   isTrimPolicy: isDeletionPolicy,
   knowsLastEntryId: true,
   hasNewerStreams: true,

@@ -11,4 +11,5 @@ export const VERSION_7: Partial<StoreRules> = {
   namesRuns: false,
   checksNegations: false,
   protectsAllPops: false,
+  streamBlockBytesMax: Infinity,
 };

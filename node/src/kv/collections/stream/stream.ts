@@ -104,6 +104,13 @@ export class Stream {
     return this.#packed?.length ?? this.#entries().length;
   }
 
+  /** Equals `bytesBetween` for all entries, but visits none. */
+  get bytes(): number {
+    return this.#packed === undefined
+      ? this.#bytes - this.length * ENTRY_BYTES
+      : this.bytesBetween(0, this.length);
+  }
+
   /** How many entries have a lower id. */
   countBefore(id: StreamId): number {
     if (this.#packed === undefined) return this.#entries().find(comparison(id)).position;
@@ -156,7 +163,7 @@ export class Stream {
     // Measure either the range or the rest, whichever has fewer entries.
     if (to - from <= length / 2) return this.#entries().bytesBetween(from, to);
     const others = this.#entries().bytesBetween(0, from) + this.#entries().bytesBetween(to, length);
-    return this.#bytes - length * ENTRY_BYTES - others;
+    return this.bytes - others;
   }
 
   /** `id` must be greater than `lastId`. `fields` are alternating fields and values. */

@@ -12,7 +12,10 @@ import { openGroups, WORK, WorkTally } from './references.ts';
 export type PlannedTrim = () => number;
 
 /** What a plan needs to know about the entries, which include the one that `XADD` is about to append. */
-export type PlannedEntries = Pick<Stream, 'added' | 'length' | 'countBefore' | 'countThrough' | 'at'>;
+export type PlannedEntries = Pick<
+  Stream,
+  'added' | 'length' | 'countBefore' | 'countThrough' | 'at' | 'bytesBetween'
+>;
 
 /** Pending entries are read in batches, because a group must not change while it is iterated. */
 const BATCH_LENGTH = 256;

@@ -14,7 +14,7 @@ import { entriesFrom, entryReply } from './entry-replies.ts';
 import { describeConsumers, describeGroups, describeGroupsInFull } from './group-info.ts';
 import { requireGroup } from './groups.ts';
 import { describeProducers } from './idempotence.ts';
-import { blockEntries, positionInBlock } from './trim.ts';
+import { countBlocks } from './trim.ts';
 
 export const STREAM_INFO_COMMANDS: readonly Command[] = [
   command({
@@ -104,8 +104,7 @@ function summarize(keyspace: Keyspace, stream: Stream, nowMs: number): Reply {
 /** Redis stores entries in a radix tree of blocks. PaxosKV reports the blocks by which `~` trims instead. */
 function commonFields(keyspace: Keyspace, stream: Stream, nowMs: number): (readonly [string, Reply])[] {
   const { length, added } = stream;
-  const size = blockEntries(keyspace);
-  const blocks = length === 0 ? 0 : Math.ceil((positionInBlock(stream, size) + length) / size);
+  const blocks = countBlocks(keyspace, stream);
   return [
     ['length', length],
     ['radix-tree-keys', blocks],

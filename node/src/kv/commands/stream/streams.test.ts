@@ -95,6 +95,44 @@ describe('streams', () => {
     assert.equal(client.call('XLEN s'), 600);
   });
 
+  // The expected lengths are those of Redis 7.0.
+  for (const [bytes, lengths] of [
+    [100_000, [5]],
+    [3000, [5]],
+    [1500, [5, 6]],
+    [900, [5, 6, 7, 8]],
+  ] as const) {
+    it(`keep less than a block of 4 KiB beyond MAXLEN ~, with entries of ${bytes} bytes`, () => {
+      const client = new Caller();
+      const seen = new Set<Reply>();
+      for (let ms = 1; ms <= 250; ms += 1) {
+        client.call(`XADD s MAXLEN ~ 5 ${ms} f ${'x'.repeat(bytes)}`);
+        if (ms >= 5) seen.add(client.call('XLEN s'));
+      }
+      assert.deepEqual([...seen], lengths);
+    });
+  }
+
+  it('give each long entry a block of its own, for MINID, LIMIT and XINFO too', () => {
+    const client = new Caller();
+    for (let ms = 1; ms <= 30; ms += 1) client.call(`XADD s ${ms} f ${'x'.repeat(5000)}`);
+    assert.equal(about(client, 's')['radix-tree-keys'], 30);
+    assert.equal(client.call('XTRIM s MINID ~ 4'), 3);
+    assert.equal(client.call('XTRIM s MAXLEN ~ 0 LIMIT 7'), 7);
+    assert.equal(client.call('XTRIM s MAXLEN ~ 0 LIMIT 2 DELREF'), 2);
+    client.call('XADD s ACKED MAXLEN ~ 0 LIMIT 18 31 f v');
+    assert.equal(client.call('XLEN s'), 1);
+    assert.equal(about(client, 's')['radix-tree-keys'], 1);
+  });
+
+  it('end their blocks only by the number of entries in version 7', () => {
+    const client = new Caller();
+    client.store.state.agreedVersion = 7;
+    for (let ms = 1; ms <= 180; ms += 1) client.call(`XADD s MAXLEN ~ 5 ${ms} f ${'x'.repeat(5000)}`);
+    assert.equal(client.call('XLEN s'), 80);
+    assert.equal(about(client, 's')['radix-tree-keys'], 1);
+  });
+
   it('take no space for entries that are gone', () => {
     const client = new Caller();
     client.call('XADD empty MAXLEN 0 1 f v');

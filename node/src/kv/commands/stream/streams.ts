@@ -70,7 +70,7 @@ export const STREAM_COMMANDS: readonly Command[] = [
     syntax: 'XTRIM key (MAXLEN|MINID) [=|~] threshold [LIMIT count] [KEEPREF|DELREF|ACKED]',
     summary: 'Delete the oldest entries',
     difference:
-      'With ~, block sizes are counted in entries, not in bytes. KEEPREF, DELREF and ACKED are from Redis 8.2',
+      'With ~, blocks can end at other entries than in Redis. KEEPREF, DELREF and ACKED are from Redis 8.2',
     group: 'stream',
     code: 405,
     flags: ['write'],

@@ -111,12 +111,12 @@ export function planTrim(
   if (threshold === undefined) return trimNothing;
   if (policy === 'KEEPREF') return () => trimOldest(keyspace, stream, threshold, options);
   const entries = addedId === undefined ? stream : withEntry(stream, addedId);
-  // As in Redis, these policies also remove a part of a block, so `~` only brings the limit into effect.
-  const countMax = isApproximate
-    ? roundToBlocks(entries, blockEntries(keyspace), entries.length, limit)
-    : entries.length;
   const excess = excessOf(entries, threshold);
-  const count = Math.min(excess, countMax);
+  if (excess === 0) return trimNothing;
+  // As in Redis, these policies also remove a part of a block, so `~` only brings the limit into effect.
+  const count = isApproximate
+    ? Math.min(excess, roundToBlocks(keyspace, entries, entries.length, limit))
+    : excess;
   if (count === 0) return trimNothing;
   if (policy === 'DELREF') return planWithReferences(keyspace, stream, entries, count);
   return planAcknowledged(keyspace, stream, entries, {
@@ -140,7 +140,7 @@ function trimOldest(
 ): number {
   const excess = excessOf(stream, threshold);
   if (excess === 0) return 0;
-  const count = isApproximate ? roundToBlocks(stream, blockEntries(keyspace), excess, limit) : excess;
+  const count = isApproximate ? roundToBlocks(keyspace, stream, excess, limit) : excess;
   if (count > 0) stream.remove(0, count);
   return count;
 }
@@ -151,7 +151,7 @@ function excessOf(entries: PlannedEntries, threshold: number | StreamId): number
     : Math.max(0, entries.length - threshold);
 }
 
-/** Returns the entries as they will be after `id` has been appended. */
+/** Returns the entries as they will be after `id` has been appended. That entry counts as empty. */
 function withEntry(stream: Stream, id: StreamId): PlannedEntries {
   return {
     added: addIntegers(stream.added, 1) ?? stream.added,
@@ -159,33 +159,50 @@ function withEntry(stream: Stream, id: StreamId): PlannedEntries {
     countBefore: (other) => stream.countBefore(other) + Number(id < other),
     countThrough: (other) => stream.countThrough(other) + Number(id <= other),
     at: (position) => stream.at(position) ?? { id, fields: [] },
+    bytesBetween: (from, to) => stream.bytesBetween(from, Math.min(to, stream.length)),
   };
 }
 
 /**
- * Approximate trimming removes whole blocks of this many entries, counted from the first entry that the
- * stream ever had. If the setting is 0, trimming is exact.
+ * Approximate trimming removes whole blocks, which are not stored. A block ends at each multiple of this many
+ * entries, counted from the first entry that the stream ever had, or earlier if it is full: see
+ * `streamBlockBytesMax`. If the setting is 0, trimming is exact.
  */
-export function blockEntries(keyspace: Keyspace): number {
+function blockEntries(keyspace: Keyspace): number {
   return Math.max(1, Number(keyspace.setting('stream-node-max-entries')));
 }
 
 /** Returns the position of the first entry within its block, assuming that only the oldest were deleted. */
-export function positionInBlock({ added, length }: PlannedEntries, size: number): number {
+function positionInBlock({ added, length }: PlannedEntries, size: number): number {
   const removed = addIntegers(added, -length) ?? 0;
   return typeof removed === 'number' ? removed % size : Number(removed % BigInt(size));
 }
 
+/** Estimates the number of blocks from the average size of the entries, without reading any. */
+export function countBlocks(keyspace: Keyspace, stream: Stream): number {
+  const { length, bytes } = stream;
+  if (length === 0) return 0;
+  const size = blockEntries(keyspace);
+  const fitting = Math.max(1, Math.floor((keyspace.rules.streamBlockBytesMax * length) / bytes));
+  return Math.ceil(fitting < size ? length / fitting : (positionInBlock(stream, size) + length) / size);
+}
+
 /** Rounds the number of entries to remove down to the end of a block. A `limit` of 0 means no limit. */
 function roundToBlocks(
+  keyspace: Keyspace,
   entries: PlannedEntries,
-  size: number,
   excess: number,
-  limit = TRIMMED_BLOCKS_MAX * size,
+  limit: number | undefined,
 ): number {
-  const countMax = limit === 0 ? excess : Math.min(excess, limit);
+  const size = blockEntries(keyspace);
+  const countMax = limit === 0 ? excess : Math.min(excess, limit ?? TRIMMED_BLOCKS_MAX * size);
   // The last block may not be full yet.
   if (countMax === entries.length) return countMax;
   const first = size - positionInBlock(entries, size);
-  return countMax < first ? 0 : countMax - ((countMax - first) % size);
+  const count = countMax < first ? 0 : countMax - ((countMax - first) % size);
+  const bytesMax = keyspace.rules.streamBlockBytesMax;
+  // Measuring is charged as work, so it is skipped unless it can change the result.
+  if (count === countMax || bytesMax === Infinity) return count;
+  // The entries up to `countMax` form blocks of their own if the next entry does not fit in with them.
+  return entries.bytesBetween(count, countMax + 1) > bytesMax ? countMax : count;
 }

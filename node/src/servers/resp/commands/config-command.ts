@@ -91,7 +91,7 @@ export const CONFIG_COMMAND: ConnectionCommand = containerCommand({
 });
 
 function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
-  const { definitions } = server.replica;
+  const { definitions, appliedRules: rules } = server.replica;
   const status = server.topology.status();
   const { data, details } = status;
   const { master } = server.topology.roles(status);
@@ -118,8 +118,7 @@ function parameters({ server, client }: Caller): ReadonlyMap<string, string> {
     ['save', ''],
     ['slave-read-only', readOnly],
     ['slaveof', masterAddress],
-    // Streams are trimmed in blocks of a fixed number of entries, regardless of their size in bytes.
-    ['stream-node-max-bytes', '0'],
+    ['stream-node-max-bytes', String(rules.streamBlockBytesMax === Infinity ? 0 : rules.streamBlockBytesMax)],
     ['tcp-keepalive', String(KEEP_ALIVE_DELAY_MS / 1000)],
     ...[...settingNamesOf(definitions), ...SETTING_ALIASES.keys()].map(
       (name) => [name, settingOf(definitions, settingName(name))] as const,
