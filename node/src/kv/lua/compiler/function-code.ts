@@ -2,7 +2,7 @@
  * Builds the JavaScript of one function. The code contains no text from the script: strings and positions are
  * entries of the array `K`, and variables are named by number.
  */
-import { detached, interned } from '../shared-strings.ts';
+import { detached, flattened, interned } from '../shared-strings.ts';
 import type { FieldSite, OperandName, Site } from '../site.ts';
 import type { Variable } from './syntax-tree.ts';
 
@@ -32,6 +32,8 @@ const LEVEL_BYTES = 1536;
 const FREE_LEVELS = 64;
 const CAPTURED_VARIABLE_BYTES = 48;
 const INTERNED_LENGTH_MAX = 64;
+/** Longer code stays in parts, because it would be copied again for each function around it. */
+const COMPACT_LENGTH_MAX = 32 * 1024;
 
 export class FunctionCode {
   readonly unit: Unit;
@@ -70,11 +72,11 @@ export class FunctionCode {
     let text = `let ${[...this.#registers].join()};`;
     // Unlike `join`, this does not copy inner functions once for each level around them.
     for (const line of this.#lines) text += line;
-    return text;
+    return compact(text);
   }
 
   emit(line: string, steps: number = 1): void {
-    this.#lines.push(line);
+    this.#lines.push(compact(line));
     this.#steps += steps;
   }
 
@@ -88,8 +90,8 @@ export class FunctionCode {
     this.#depthMax = Math.max(this.#depthMax, ++this.#depth);
     write();
     this.#depth--;
-    this.#lines[place] =
-      `${head}{spendSteps(${this.#steps});${this.#bytes > 0 ? `spendBytes(${this.#bytes});` : ''}`;
+    const captures = this.#bytes > 0 ? `spendBytes(${this.#bytes});` : '';
+    this.#lines[place] = compact(`${head}{spendSteps(${this.#steps});${captures}`);
     this.#lines.push('}');
     this.#steps = outerSteps + 1;
     this.#bytes = outerBytes;
@@ -112,7 +114,7 @@ export class FunctionCode {
     for (const register of written) outer.add(register);
     for (let index = 0; index < temporaryCount; index++) written.delete(`t${index}`);
     const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})`;
-    this.#lines[place] = `var ${mark}=markLoop(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`;
+    this.#lines[place] = compact(`var ${mark}=markLoop(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`);
   }
 
   /** Evaluates into a temporary, and frees all others from `first` on. */
@@ -163,6 +165,11 @@ export class FunctionCode {
     this.#registers.add(name);
     return name;
   }
+}
+
+/** The tree in which V8 keeps the parts of a concatenation is several times as large as their characters. */
+function compact(code: string): string {
+  return code.length <= COMPACT_LENGTH_MAX ? flattened(code) : code;
 }
 
 /** A constant must not keep the source of its chunk alive. */

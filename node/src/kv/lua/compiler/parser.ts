@@ -131,7 +131,7 @@ class Parser {
       if (statement.kind === 'return' || statement.kind === 'break') break;
     }
     this.#level--;
-    return block;
+    return fitted(block);
   }
 
   #block(): Block {
@@ -187,7 +187,7 @@ class Parser {
     } while (this.#lexer.accept('elseif'));
     const otherwise = this.#lexer.accept('else') ? this.#block() : [];
     this.#lexer.expectClosing('end', 'if', line);
-    return { kind: 'if', clauses, otherwise };
+    return { kind: 'if', clauses: fitted(clauses), otherwise };
   }
 
   #loopBody(keyword: string, line: number): Block {
@@ -327,7 +327,7 @@ class Parser {
       }
     } while (this.#lexer.accept(','));
     this.#scope.pendingValues -= list.length;
-    return list;
+    return fitted(list);
   }
 
   /** Consumes the operators that bind more tightly than `limit`. */
@@ -441,6 +441,11 @@ class Parser {
       if (!lexer.accept(',') && !lexer.accept(';')) break;
     }
     lexer.expectClosing('}', '{', line);
-    return { kind: 'table', fields };
+    return { kind: 'table', fields: fitted(fields) };
   }
+}
+
+/** An array that has grown has at least 16 spare places, which would double the size of the tree. */
+function fitted<Item>(list: readonly Item[]): Item[] {
+  return list.slice();
 }
