@@ -354,6 +354,43 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
+  /v1/query:
+    post:
+      operationId: query
+      summary: Read like GET /v1/kv, with the query in the body, for keys that are too long for a URL
+      parameters: []
+      requestBody:
+        required: true
+        content:
+          application/x-www-form-urlencoded:
+            schema:
+              type: object
+              properties:
+                key:
+                  type: string
+                prefix:
+                  type: string
+                after:
+                  type: string
+      responses:
+        '200':
+          description: A value, a page of keys or a page of elements
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+            application/json:
+              schema:
+                type: object
+        default:
+          description: >-
+            An error. Status 503 means that the request was not executed, and 504 that the write may or may
+            not take effect. In a sharded cluster, 307 redirects to another shard
+          content:
+            application/problem+json:
+              schema:
+                $ref: '#/components/schemas/Problem'
   /v1/txn:
     post:
       operationId: transact

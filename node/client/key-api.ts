@@ -11,6 +11,9 @@ import { type ApiRequest, type ApiResponse, parseJson, type Transport } from './
 /** The most keys or elements that a replica returns in one page. */
 export const PAGE_ITEMS_MAX = 1_000;
 
+/** A replica accepts 208 KiB for the request line and the headers together. */
+const PATH_BYTES_MAX = 200 * 1024;
+
 export interface StoredValue {
   readonly value: Uint8Array;
   readonly revision: number;
@@ -47,7 +50,7 @@ export class KeyApi {
   }
 
   async get(key: Bytes): Promise<StoredValue> {
-    const response = await this.#transport.read(this.#locate(key));
+    const response = await this.#transport.read(readRequest(this.#locate(key)));
     const expiresAt = response.header('paxoskv-expires-at');
     const expiresAtMs = expiresAt === undefined ? undefined : Number(expiresAt);
     return { value: response.body, revision: revisionOf(response), expiresAtMs };
@@ -93,7 +96,7 @@ export class KeyApi {
     while (path !== undefined) {
       let page: KeyPage;
       try {
-        page = parseJson(await this.#transport.read({ path, slot })) as KeyPage;
+        page = parseJson(await this.#transport.read(readRequest({ path, slot }))) as KeyPage;
       } catch (error) {
         const ranges = rangesOf(error);
         if (ranges === undefined) throw error;
@@ -119,6 +122,13 @@ export class KeyApi {
 /** Unlike a path, a query passes any proxy unchanged. */
 export function keyPath(key: Bytes, parameters: readonly string[] = []): string {
   return [`/v1/kv?key=${percentEncode(key)}`, ...parameters].join('&');
+}
+
+/** Moves the query of a `GET /v1/kv` into a body if it is too long for the request line. */
+export function readRequest(request: Pick<ApiRequest, 'path' | 'slot'>): ApiRequest {
+  const { path, slot } = request;
+  if (path.length <= PATH_BYTES_MAX) return request;
+  return { method: 'POST', path: '/v1/query', body: path.slice(path.indexOf('?') + 1), slot };
 }
 
 function preconditionHeader(revision: number | undefined): Record<string, string> {

@@ -2,7 +2,6 @@
 import { BODY_BYTES_MAX } from '../../node/src/servers/http/transport/body.ts';
 import { LARGE_REQUESTS, TIMEOUTS, BODIES_BYTES_MAX } from '../../node/src/flow/memory/limits.ts';
 import { CALLS_WAITING_BYTES_MAX } from '../../node/src/servers/http/request-queue.ts';
-import { KEY_BYTES_MAX } from '../../node/src/servers/http/keys/key.ts';
 import { CONNECTIONS_MAX, HEADER_BYTES_MAX } from '../../node/src/servers/http/transport/listener.ts';
 import { PAGE_KEYS_MAX } from '../../node/src/servers/http/keys/listing.ts';
 import { UNANSWERED_MAX, WAITING_MAX } from '../../node/src/servers/http/transport/request-scheduler.ts';
@@ -91,11 +90,15 @@ const REDIS_CLIENTS: readonly Row[] = [
 ];
 
 const HTTP_CLIENTS: readonly Row[] = [
-  ['a key', bytes(KEY_BYTES_MAX), '414'],
+  ['a key', bytes(data.CREATED_KEY_BYTES_MAX), '414'],
   ['a value', bytes(BULK_BYTES_MAX), '413'],
   ['a JSON body (see below for a second limit)', bytes(BULK_BYTES_MAX), '413'],
   ['a form', bytes(BODY_BYTES_MAX), '413'],
-  ['the request line and headers', bytes(HEADER_BYTES_MAX), '431'],
+  [
+    'the request line and headers ([long keys](http.md#long-keys-post-v1query) go into a body)',
+    bytes(HEADER_BYTES_MAX),
+    '431',
+  ],
   ['keys per page of a key listing', count(PAGE_KEYS_MAX), '400'],
   ['time to send each MiB of a body', time(TIMEOUTS.bodyPart.limitMs), 'The connection is closed.'],
   [

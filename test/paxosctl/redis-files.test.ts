@@ -39,6 +39,25 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
     context.after(() => ours.ask('CONFIG', 'SET', 'work-budget', '4000000000'));
   };
 
+  await t.test('keys of 1 MiB are exported and imported in each format', async () => {
+    // They differ only in their last byte, and are longer than one page of a listing together.
+    const keyOf = (last: number): string => String(last).padStart(2 ** 20, '" ');
+    const commands = [
+      ...[0, 1, 2, 3, 4, 5].map((last) => ['SET', keyOf(last), `v${last}`, 'PXAT', String(LATER_MS)]),
+      ['RPUSH', keyOf(6), ...Array.from({ length: 1500 }, (_, index) => String(index))],
+      ['HSET', keyOf(7), 'f', 'v'],
+    ];
+    for (const server of [ours, redis]) await server.pipeline(commands);
+    for (const format of ['json', 'resp', 'rdb']) {
+      const file = path.join(directory, `long-keys.${format}`);
+      succeeded(await run(['export', '--format', format, file]));
+      await ours.ask('FLUSHALL');
+      succeeded(await run(['import', file]));
+      succeeded(await run(['import', file, '--existing', 'replace']));
+      await assertSameContents(redis, ours);
+    }
+  });
+
   await t.test('redis-cli --pipe loads an export, which replaces the keys that exist', async () => {
     await ours.pipeline(allEncodings());
     await redis.ask('RPUSH', 'list', 'old');
@@ -239,7 +258,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
         ['SET', 'a', 'three'],
         ['SETRANGE', 'large', '9000000', 'x'],
         ['SELECT', '4'],
-        ['SET', 'k'.repeat(70_000), 'x'],
+        ['SET', 'k'.repeat(1_100_000), 'x'],
         ['SELECT', '0'],
         ['SADD', 'b', 'zero'],
         ['SAVE'],
@@ -248,7 +267,7 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
         (await run(['import', dump, '--to-database', '1'])).error,
         /keys in database 3.*\n.*--database/,
       );
-      assert.match((await run(['import', dump, '--database', '4'])).error, /key "k+" .* 70000 bytes/);
+      assert.match((await run(['import', dump, '--database', '4'])).error, /key "k+" .* 1100000 bytes/);
       writeFileSync(`${dump}.bad`, readFileSync(dump, 'latin1').replace('three', 'threw'), 'latin1');
       assert.match((await run(['import', `${dump}.bad`, '--database', '3'])).error, /checksum is wrong/);
       assert.equal(await call(ours, 'DBSIZE'), 0);

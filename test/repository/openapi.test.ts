@@ -67,6 +67,7 @@ const REQUESTS: readonly (readonly [line: string, init?: RequestInit])[] = [
   ...['a', 'l', 'none'].map((key) => [`GET /v1/kv/${key}`] as const),
   ...['l', 's', 'z', 'h', 'x'].map((key) => [`GET /v1/kv/${key}?elements=true`] as const),
   ['GET /v1/kv?values=true&deadlines=true&limit=2'],
+  ['POST /v1/query', { body: 'key=a' }],
   ['POST /v1/txn', { body: JSON.stringify(TRANSACTION) }],
   ['DELETE /v1/kv/a'],
   ['DELETE /v1/kv/a'],

@@ -36,6 +36,9 @@ const REQUESTS_MAX = 32;
 /** The limit for the values in flight. A longer value is sent alone. */
 const REQUESTS_BYTES_MAX = 16 * 1024 * 1024;
 
+/** A longer key may not fit into a URL, so it is set by a transaction. */
+const URL_KEY_BYTES_MAX = 64 * 1024;
+
 /** Sets strings over HTTP, so that those of database 0 need no Redis port. */
 class JsonImporter {
   readonly #counts: ImportCounts;
@@ -118,14 +121,19 @@ class JsonImporter {
       this.#counts.expired += 1;
       return;
     }
-    const options = { expiresAtMs, ifRevision: replaces ? undefined : 0 };
+    const api = new KeyApi(this.#server, database);
+    const put = { put: Buffer.from(key, 'latin1'), value: Buffer.from(value, 'latin1'), expiresAtMs };
+    const create = { compare: [{ key: put.put, exists: false }], success: [put] };
     try {
-      const { created } = await new KeyApi(this.#server, database).put(
-        Buffer.from(key, 'latin1'),
-        Buffer.from(value, 'latin1'),
-        options,
-      );
-      this.#counts[created ? 'created' : 'replaced'] += 1;
+      if (key.length <= URL_KEY_BYTES_MAX) {
+        const { created } = await api.put(put.put, put.value, {
+          expiresAtMs,
+          ifRevision: replaces ? undefined : 0,
+        });
+        this.#counts[created ? 'created' : 'replaced'] += 1;
+      } else if ((await api.transaction({ ...create, failure: replaces ? [put] : [] })).succeeded)
+        this.#counts.created += 1;
+      else countExisting(this.#counts, this.#existing, imported);
     } catch (error) {
       // After 503 or 504, the cluster is unavailable and the line is not at fault.
       if (!(error instanceof Refusal) || error.status === 503 || error.status === 504) throw error;

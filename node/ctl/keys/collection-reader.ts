@@ -1,7 +1,7 @@
 /** Reads a collection page by page, and detects changes that make the pages inconsistent. */
 import { pathInDatabase } from '../../client/database.ts';
 import type { Bytes } from '../../client/entry.ts';
-import { keyPath, PAGE_ITEMS_MAX } from '../../client/key-api.ts';
+import { keyPath, PAGE_ITEMS_MAX, readRequest } from '../../client/key-api.ts';
 import { parseJson, type Transport } from '../../client/transport.ts';
 import type { CollectionPage } from '../../src/servers/http/keys/collection-page.ts';
 import { isRefusal } from '../client/problem.ts';
@@ -29,7 +29,7 @@ export class CollectionReader {
     this.#path = undefined;
     let page: CollectionPage;
     try {
-      page = parseJson(await this.#transport.read({ path })) as CollectionPage;
+      page = parseJson(await this.#transport.read(readRequest({ path }))) as CollectionPage;
     } catch (error) {
       // The key was deleted (404), or it now holds a string (409).
       if (!isRefusal(error, 404, 409)) throw error;

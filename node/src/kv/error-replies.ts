@@ -1,5 +1,5 @@
 /** Errors that several commands share. Those that Redis 7.0 also has use its texts. */
-import { CREATED_KEY_BYTES_MAX, LONG_STRING_BYTES_MAX } from './limits.ts';
+import { LONG_STRING_BYTES_MAX } from './limits.ts';
 import { ErrorReply, limitError } from '../../lib/redis/reply.ts';
 
 export const SYNTAX_ERROR = new ErrorReply('ERR syntax error');
@@ -8,9 +8,6 @@ export const NOT_A_FLOAT = new ErrorReply('ERR value is not a valid float');
 export const OUT_OF_RANGE_SUM = new ErrorReply('ERR increment or decrement would overflow');
 export const WRONG_TYPE = new ErrorReply('WRONGTYPE Operation against a key holding the wrong kind of value');
 export const NO_SUCH_KEY = new ErrorReply('ERR no such key');
-export const KEY_TOO_LONG = limitError(
-  `ERR the key is too long: the limit is ${CREATED_KEY_BYTES_MAX} bytes`,
-);
 export const LONG_VALUE_RULE = `a value has at most ${LONG_STRING_BYTES_MAX} bytes`;
 export const LONG_STRING_TOO_LONG = limitError(
   'ERR string exceeds maximum allowed size (proto-max-bulk-len)',

@@ -22,11 +22,11 @@ export const STREAM_ENTRY_BYTES_MAX = 384 * 1024 * 1024;
 export const STREAM_BLOCK_BYTES_MAX = 4096;
 
 /**
- * The maximum length of a new key, also in the HTTP API. Keys are compared, matched against patterns and
- * copied into listings far more often than values. Longer keys that an older release accepted can still be
- * read, renamed and deleted.
+ * The maximum length of a new key. Unlike a value, a key is always handled as a whole: it is hashed and copied
+ * without a pause, stays in memory, and is part of each watch event, notification and listing. Longer keys
+ * that an older release accepted can still be read, renamed and deleted.
  */
-export const CREATED_KEY_BYTES_MAX = 64 * 1024;
+export const CREATED_KEY_BYTES_MAX = 1024 * 1024;
 
 /**
  * The overhead of a record beyond its key and value: its header, its index entries, an expiry time and its
@@ -35,8 +35,11 @@ export const CREATED_KEY_BYTES_MAX = 64 * 1024;
  */
 export const RECORD_BYTES = 112;
 
-/** The maximum pattern length of `KEYS` and `SCAN`. Each key can cost pattern length times key length. */
-export const PATTERN_BYTES_MAX = 4096;
+/**
+ * The maximum length of a glob pattern. It is compiled without a pause, which takes a few milliseconds and up
+ * to 20 MiB at this length: see `globBytes`.
+ */
+export const PATTERN_BYTES_MAX = 64 * 1024;
 
 /**
  * The maximum number of characters examined to match one key against a `KEYS` or `SCAN` pattern, or all keys

@@ -19,8 +19,9 @@ export const ENTRY_BYTES = 256;
  * The memory for the keys that a replica tracks for all its clients. Beyond it, the oldest are invalidated.
  */
 export const TRACKED_BYTES_MAX = 64 * MIB;
-/** The number of `BCAST` prefixes of one client. Each prefix is compared with all the others. */
+/** The number and length of a client's `BCAST` prefixes. Each is compared with all others, without a pause. */
 export const PREFIXES_MAX = 1_024;
+export const PREFIX_BYTES_MAX = 4 * KIB;
 /**
  * A replica that has been stale for this long invalidates its clients' caches. Most elections take less time.
  */

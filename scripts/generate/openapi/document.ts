@@ -146,6 +146,22 @@ export const PATHS: Readonly<Record<string, Readonly<Record<string, Operation>>>
       },
     ),
   },
+  '/v1/query': {
+    post: operation(
+      'query',
+      'Read like GET /v1/kv, with the query in the body, for keys that are too long for a URL',
+      [],
+      {
+        200: {
+          description: 'A value, a page of keys or a page of elements',
+          content: { ...BYTES, ...json({ type: 'object' }) },
+        },
+      },
+      {
+        'application/x-www-form-urlencoded': { schema: object({}, { key: TEXT, prefix: TEXT, after: TEXT }) },
+      },
+    ),
+  },
   '/v1/txn': {
     post: operation(
       'transact',

@@ -1,7 +1,5 @@
 /** Extracts the keys of a request. These functions never throw, whatever arguments a client sends. */
-import type { ErrorReply } from '../../../lib/redis/reply.ts';
-import { KEY_TOO_LONG } from '../error-replies.ts';
-import { CREATED_KEY_BYTES_MAX } from '../limits.ts';
+import { type ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { Command } from './command.ts';
 import type { KeyAccess, KeyPlace, KeySpec } from './key-specs.ts';
 import { asKeyword } from './keyword.ts';
@@ -71,20 +69,18 @@ export function countKeys(specs: readonly KeySpec[], args: readonly string[]): n
  * Returns an error if a key that the command may create is too long. Longer keys from an older release can
  * still be read and deleted.
  */
-export function refuseLongKey(command: Command, args: readonly string[]): ErrorReply | undefined {
-  return command.access === 'write' && args.some(isTooLong) && createsLongKey(command, args)
-    ? KEY_TOO_LONG
-    : undefined;
-}
-
-function createsLongKey(command: Command, args: readonly string[]): boolean {
+export function refuseLongKey(
+  command: Command,
+  args: readonly string[],
+  bytesMax: number,
+): ErrorReply | undefined {
+  const isTooLong = (key: string): boolean => key.length > bytesMax;
+  if (command.access !== 'write' || !args.some(isTooLong)) return undefined;
   const creates = (flag: string): boolean =>
     flag === 'OW' || flag === 'insert' || (command.grows && flag === 'update');
-  return keysOfRequest(command, args).some(({ key, flags }) => isTooLong(key) && flags.some(creates));
-}
-
-function isTooLong(key: string): boolean {
-  return key.length > CREATED_KEY_BYTES_MAX;
+  return keysOfRequest(command, args).some(({ key, flags }) => isTooLong(key) && flags.some(creates))
+    ? limitError(`ERR the key is too long: the limit is ${bytesMax} bytes`)
+    : undefined;
 }
 
 function keysAt(place: KeyPlace, args: readonly string[]): readonly string[] {

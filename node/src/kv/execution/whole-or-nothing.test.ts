@@ -72,7 +72,7 @@ const OVER_A_LIMIT: readonly (readonly [Words, RegExp])[] = [
   [['SETBIT', 'other', String(2 ** 31), '1'], /exceeds the memory budget/],
   [['BITFIELD', 'other', 'SET', 'u8', String(2 ** 32 - 1), '1'], /bit offset.*at most 536870912 bytes/],
   [['MGET', ...repeated(9, () => 'long')], /reply is too large/],
-  [['SCAN', '0', 'MATCH', 'x'.repeat(5_000)], /pattern is longer/],
+  [['SCAN', '0', 'MATCH', 'x'.repeat(70_000)], /pattern is longer/],
   [['SORT', 'list'], /memory budget/],
   [['SUNION', ...repeated(30, () => 'set')], /raise work-budget/],
   [['PFCOUNT', ...repeated(7_000, String)], /raise work-budget/],

@@ -15,6 +15,7 @@ export interface DataRules<Keyspace> {
   // Keys and space.
 
   readonly databasesMax: number;
+  readonly createdKeyBytesMax: number;
   /** What a key counts towards the data size, in addition to its name and its value. */
   readonly recordBytes: number;
   /** A command with more keys processes them in key order. */
@@ -70,6 +71,7 @@ export interface DataRules<Keyspace> {
   /** The temporary memory that all paused reads may hold together. */
   readonly pausedReadsBytesMax: (keyspace: Keyspace) => number;
   readonly fixedLimits: FixedLimits;
+  readonly patternBytesMax: number;
   /** The limits of `KEYS` in a transaction or a script. */
   readonly keysMatching: MatchLimits;
   readonly scanMatching: Omit<MatchLimits, 'walkStepsMax'>;

@@ -32,11 +32,13 @@ import { VALUE_TYPES } from '../heap/value-type.ts';
 import { DISK_FULL, LONG_STRING_TOO_LONG, LONGER_THAN_IN_REDIS } from '../error-replies.ts';
 import {
   COMMAND_KEYS_MAX,
+  CREATED_KEY_BYTES_MAX,
   DATABASES_MAX,
   EXPIRE_KEYS_MAX,
   EXTENDED_STRING_BYTES_MAX,
   KEYS_UNSORTED_MAX,
   LONG_STRING_BYTES_MAX,
+  PATTERN_BYTES_MAX,
   RECORD_BYTES,
   STREAM_BLOCK_BYTES_MAX,
   STREAM_ENTRY_BYTES_MAX,
@@ -61,6 +63,7 @@ export const CURRENT_RULES: StoreRules = {
 
   // Keys and space.
   databasesMax: DATABASES_MAX,
+  createdKeyBytesMax: CREATED_KEY_BYTES_MAX,
   recordBytes: RECORD_BYTES,
   unsortedKeysMax: KEYS_UNSORTED_MAX,
   hidesExpiredKeys: true,
@@ -92,6 +95,7 @@ export const CURRENT_RULES: StoreRules = {
   fixedMemoryBudgetBytes: undefined,
   pausedReadsBytesMax: ({ atomicUnit }) => atomicUnit.memoryBudgetBytes,
   fixedLimits: {},
+  patternBytesMax: PATTERN_BYTES_MAX,
   keysMatching: SLICED_MATCHING,
   scanMatching: SLICED_MATCHING,
 

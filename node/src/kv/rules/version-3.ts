@@ -14,14 +14,7 @@ import { type Command, keysNamed } from '../declaration/command.ts';
 import { asKeyword } from '../declaration/keyword.ts';
 import { NO_SUCH_DATABASE, NOT_AN_INTEGER, TRANSACTION_TOO_LONG } from '../error-replies.ts';
 import type { Choosable, FixedLimit, FixedLimits, ReplyContent } from '../keyspace/data-rules.ts';
-import {
-  COPIED_BYTES,
-  CREATED_KEY_BYTES_MAX,
-  MATCH_STEPS_MAX,
-  REPLY_BYTES_MAX,
-  STEP_COST,
-  STRING_BYTES_MAX,
-} from '../limits.ts';
+import { COPIED_BYTES, MATCH_STEPS_MAX, REPLY_BYTES_MAX, STEP_COST, STRING_BYTES_MAX } from '../limits.ts';
 import type { Runaway, ScriptBudget, ScriptCaller, SessionErrors } from '../scope/execution-rules.ts';
 import type { StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { createScriptGlobals } from '../scripts/script-globals.ts';
@@ -30,6 +23,7 @@ import type { ReadSteps } from '../work/long-work.ts';
 import { INTERNAL, runsScript } from '../wrappers/internal-codes.ts';
 import type { Commands } from '../wrappers/multi-exec.ts';
 import { REDIS_72_FIELDS } from './version-5.ts';
+import { KEY_BYTES_MAX_7 } from './version-7.ts';
 import { textBytes } from '../replies/reply-bytes.ts';
 
 const FIXED_LIMITS: FixedLimits = {
@@ -218,7 +212,7 @@ const FRAMING_BYTES = 64;
 
 /** Popped elements must fit into a reply together with their framing and the key. */
 function framedBytes(count: number, bytes: number): number {
-  return bytes + CREATED_KEY_BYTES_MAX + (count + 1) * FRAMING_BYTES;
+  return bytes + KEY_BYTES_MAX_7 + (count + 1) * FRAMING_BYTES;
 }
 
 /** Reads all elements first, so that an error can replace a reply that is too large. */

@@ -4,6 +4,8 @@
  */
 import type { StoreRules } from '../scope/store-scope.ts';
 
+export const KEY_BYTES_MAX_7 = 64 * 1024;
+
 export const VERSION_7: Partial<StoreRules> = {
   passesLongReplies: false,
   guardsImports: false,
@@ -11,5 +13,7 @@ export const VERSION_7: Partial<StoreRules> = {
   namesRuns: false,
   checksNegations: false,
   protectsAllPops: false,
+  createdKeyBytesMax: KEY_BYTES_MAX_7,
+  patternBytesMax: 4096,
   streamBlockBytesMax: Infinity,
 };

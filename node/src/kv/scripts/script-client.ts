@@ -9,7 +9,7 @@ import { fitsArity, type Command, type Context } from '../declaration/command.ts
 import { asKeyword } from '../declaration/keyword.ts';
 import { nextRandom } from '../declaration/next-random.ts';
 import { doubleText } from '../../../lib/redis/double.ts';
-import { CREATED_KEY_BYTES_MAX, STEPS_PER_WORK } from '../limits.ts';
+import { STEPS_PER_WORK } from '../limits.ts';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import type { ScriptCaller } from '../scope/execution-rules.ts';
 import type { GrowthRefusals, StoreRules, StoreScope } from '../scope/store-scope.ts';
@@ -277,7 +277,10 @@ function refuseSize(
   bytes: number,
   rules: StoreRules,
 ): ErrorReply | undefined {
-  if (bytes <= CREATED_KEY_BYTES_MAX) return undefined;
+  if (bytes <= rules.createdKeyBytesMax) return undefined;
   if (args.some((arg) => arg.length > rules.stringBytesMax)) return rules.stringTooLong;
-  return refuseCount(bytes, rules.fixedLimits.scriptCallBytes) ?? refuseLongKey(command, args);
+  return (
+    refuseCount(bytes, rules.fixedLimits.scriptCallBytes) ??
+    refuseLongKey(command, args, rules.createdKeyBytesMax)
+  );
 }

@@ -19,6 +19,7 @@ import { addGoPaxosRoutes, GOPAXOS_ROUTES_CHANGING } from './compat/gopaxos-rout
 import { refuseWhere } from './transport/refuse-where.ts';
 import { keyMissing } from './keys/key.ts';
 import { KvRoutes } from './keys/kv-routes.ts';
+import { addQueryRoute } from './keys/query-route.ts';
 import { HttpListener, type Listened } from './transport/listener.ts';
 import { addLogRoutes, type LogPrinter } from './compat/log-routes.ts';
 import type { Problem } from './transport/problem.ts';
@@ -103,6 +104,7 @@ export class HttpApiServer {
         routes.use(refuseWhere((request) => refusedPage(request, options)));
         routes.use(clientGuard(options.replica, { secrets: passwords, server: 'http', observer }));
         if (origins !== undefined) routes.use(origins.handle);
+        addQueryRoute(routes, bodies);
         routes.use('/v1/kv', kv.handle);
         routes.use(refuseWhere(({ path }) => (SHORTENED.has(path) ? keyMissing() : undefined)));
         this.#watch.add(routes);

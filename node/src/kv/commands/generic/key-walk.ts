@@ -1,22 +1,15 @@
 /** Finds the keys that match a pattern, for `KEYS`. */
-import { Glob } from '../../../../lib/redis/glob.ts';
+import { Glob, globBytes } from '../../../../lib/redis/glob.ts';
 import type { ErrorReply, Reply } from '../../../../lib/redis/reply.ts';
 import type { MatchLimits } from '../../keyspace/data-rules.ts';
 import type { Keyspace, KeysReader } from '../../keyspace/keyspace.ts';
-import {
-  KEYS_SLICE,
-  MATCH_SLICE_STEPS,
-  MATCH_STEPS,
-  MATCH_STEPS_MAX,
-  PATTERN_BYTES_MAX,
-  STEP_COST,
-} from '../../limits.ts';
+import { KEYS_SLICE, MATCH_SLICE_STEPS, MATCH_STEPS, MATCH_STEPS_MAX, STEP_COST } from '../../limits.ts';
 import { HEAP_BYTES, overWorkBudget, refuseElements } from '../../work/budgets.ts';
 import { LazyList } from '../../keyspace/lazy-reply.ts';
 import { PART_BYTES } from '../../work/long-reads.ts';
 import { COST_OF_WORK, fitsBudget, LongWork, type ReadSteps } from '../../work/long-work.ts';
 import { refuseBuilt } from '../../work/reply-size.ts';
-import { matchingWork, PATTERN_TOO_LONG, TOO_MANY_STEPS } from '../support/scan-options.ts';
+import { matchingWork, refuseLongPattern, TOO_MANY_STEPS } from '../support/scan-options.ts';
 
 /** Matching is limited for each key and each slice, so a walk can visit any number of keys. */
 export const SLICED_MATCHING: MatchLimits = {
@@ -39,7 +32,8 @@ const STEP_KEY_BYTES = 1024 * 1024;
 
 /** Lists the keys for a transaction or a script, which cannot pause. */
 export function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
-  if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
+  const tooLong = refuseLongPattern(keyspace.rules, pattern);
+  if (tooLong !== undefined) return tooLong;
   const walk = new KeyWalk(keyspace, pattern, keyspace.rules.keysMatching, Infinity);
   const found: string[] = [];
   let bytes = 0;
@@ -71,7 +65,8 @@ export function keysAtOnce(keyspace: Keyspace, pattern: string): Reply {
  * step.
  */
 export function keysInSteps(keyspace: Keyspace, pattern: string): Reply | LongWork {
-  if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
+  const tooLong = refuseLongPattern(keyspace.rules, pattern);
+  if (tooLong !== undefined) return tooLong;
   const walk = new KeyWalk(keyspace, pattern, SLICED_MATCHING, STEP_KEY_BYTES);
   const first: string[] = [];
   const positions: number[] = [];
@@ -96,7 +91,7 @@ function continueWalk(keyspace: Keyspace, walk: KeyWalk, known: readonly number[
   for (const position of known) mark(marks, position);
   const names = keyspace.openKeys(walk.prefix);
   return new LongWork(2 * STEP_COST, markMatches(walk, marks, known.length, names), {
-    heldBytes: Math.ceil(size * HELD_BYTES_PER_KEY),
+    heldBytes: Math.ceil(size * HELD_BYTES_PER_KEY) + walk.heldBytes,
     release: () => {
       walk.close();
       names.close();
@@ -146,6 +141,7 @@ type OnMatch = (key: string, position: number) => ErrorReply | undefined;
 /** Visits keys in key order. If the pattern has a literal prefix, it visits only keys with that prefix. */
 class KeyWalk {
   isDone = false;
+  readonly heldBytes: number;
   readonly #keyspace: Keyspace;
   readonly #glob: Glob;
   readonly #keys: KeysReader;
@@ -164,6 +160,7 @@ class KeyWalk {
     this.#limits = limits;
     this.#stepBytesMax = stepBytesMax;
     this.#glob = new Glob(pattern);
+    this.heldBytes = globBytes(pattern);
     keyspace.chargeWork(matchingWork(this.#glob));
     this.#keys = keyspace.openKeys(this.prefix);
   }

@@ -9,7 +9,7 @@ import {
   cursorArgument,
   DEFAULT_SCAN_COUNT,
   matchingWork,
-  SCAN_OPTIONS,
+  scanOptions,
   TOO_MANY_STEPS,
 } from '../support/scan-options.ts';
 import { keysAtOnce, keysInSteps } from './key-walk.ts';
@@ -44,13 +44,15 @@ export const SCAN_COMMANDS: readonly Command[] = [
   }),
 ];
 
-const KEY_SCAN_OPTIONS = { ...SCAN_OPTIONS, TYPE: (reader: ArgumentReader) => reader.next().toLowerCase() };
-
 /** The cursor is the creation sequence number of the last visited record. A scan begins and ends with 0. */
 function scan(keyspace: Keyspace, args: readonly string[]): Reply {
   const reader = new ArgumentReader(args);
   const cursor = cursorArgument(reader.next());
-  const { MATCH: glob, COUNT: count = DEFAULT_SCAN_COUNT, TYPE: type } = reader.options(KEY_SCAN_OPTIONS);
+  const {
+    MATCH: glob,
+    COUNT: count = DEFAULT_SCAN_COUNT,
+    TYPE: type,
+  } = reader.options({ ...scanOptions(keyspace), TYPE: (): string => reader.next().toLowerCase() });
   const records = keyspace.createdBelow(cursor > 0 ? cursor : Number.POSITIVE_INFINITY, count + 1);
   let isComplete = records.length <= count;
   if (!isComplete) records.pop();

@@ -21,7 +21,7 @@ import { changeEach, COST, LongWork, type Steps } from '../../work/long-work.ts'
 import { addExtended, formatExtended, parseExtended } from '../support/extended-float.ts';
 import { refuseLookups } from '../support/element-limits.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
-import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
+import { cursorArgument, EMPTY_SCAN, scanCollection, scanOptions } from '../support/scan-options.ts';
 import { requireLengths } from '../support/string-values.ts';
 import { answerEach, answerLazily, answerRange, readInParts } from '../../work/long-reads.ts';
 import { type ReplyPart } from '../../keyspace/lazy-reply.ts';
@@ -233,14 +233,12 @@ export const HASH_COMMANDS: readonly Command[] = [
       const cursor = cursorArgument(cursorText);
       const hash = openHash(keyspace, key);
       if (hash.length === 0) return EMPTY_SCAN;
-      const options = new ArgumentReader(args, 2).options(HSCAN_OPTIONS);
+      const options = new ArgumentReader(args, 2).options({ ...scanOptions(keyspace), NOVALUES: flag });
       const valueOf = options.NOVALUES === true ? undefined : ({ payload }: NamedEntry) => payload;
       return scanCollection(keyspace, hash, cursor, options, ({ name }) => name, valueOf);
     },
   }),
 ];
-
-const HSCAN_OPTIONS = { ...SCAN_OPTIONS, NOVALUES: flag };
 
 /** No number is this long, so the rest of a longer value need not be read to refuse it. */
 const NUMBER_PREFIX_BYTES = 8192;

@@ -8,14 +8,14 @@ import { asKeyword } from '../../declaration/keyword.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
 import { type ChannelMessage, TOPIC_KINDS, type TopicKind } from '../../keyspace/channel-message.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
-import { MATCH_STEPS, PATTERN_BYTES_MAX } from '../../limits.ts';
+import { MATCH_STEPS } from '../../limits.ts';
 import { storeCommand, type StoreScope } from '../../scope/store-scope.ts';
 import { PatternReceivers } from '../../state/pattern-receivers.ts';
 import type { SubscriberCounts } from '../../state/subscriber-counts.ts';
 import { HEAP_BYTES, overWorkBudget, refuseMemory } from '../../work/budgets.ts';
 import { COST, COST_OF_WORK, fitsBudget } from '../../work/long-work.ts';
 import { INTERNAL } from '../../wrappers/internal-codes.ts';
-import { PATTERN_TOO_LONG } from '../support/scan-options.ts';
+import { refuseLongPattern } from '../support/scan-options.ts';
 import { matchesChannel, tooManyPatterns } from './channel-patterns.ts';
 
 const MATCH_STEP_COST = COST_OF_WORK / MATCH_STEPS;
@@ -80,7 +80,8 @@ function countsOf({ scripts, state }: StoreScope): SubscriberCounts {
 }
 
 function listChannels(keyspace: Keyspace, counts: SubscriberCounts, kind: TopicKind, pattern: string): Reply {
-  if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
+  const tooLong = refuseLongPattern(keyspace.rules, pattern);
+  if (tooLong !== undefined) return tooLong;
   const meter = new CostMeter(keyspace);
   const glob = meter.compile(pattern);
   const channels: string[] = [];

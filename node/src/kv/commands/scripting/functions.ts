@@ -4,7 +4,7 @@ import type { Context } from '../../declaration/command.ts';
 import { checkedTexts, openPayload, sealPayload } from '../../dump/payload.ts';
 import { quotable } from '../../error-replies.ts';
 import { Glob } from '../../../../lib/redis/glob.ts';
-import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTES_MAX } from '../../limits.ts';
+import { COPIED_BYTES, MATCH_STEPS, MATCH_STEPS_MAX } from '../../limits.ts';
 import {
   ErrorReply,
   limitError,
@@ -139,7 +139,7 @@ function list(store: StoreScope, args: readonly string[]): Reply {
 }
 
 function matching(store: StoreScope, pattern: string): Library[] | ErrorReply {
-  if (pattern.length > PATTERN_BYTES_MAX) return COSTLY_PATTERN;
+  if (pattern.length > store.rules.patternBytesMax) return COSTLY_PATTERN;
   const glob = new Glob(pattern.toLowerCase());
   glob.stepsMax = MATCH_STEPS_MAX;
   const libraries = allLibraries(store).filter(({ name }) => glob.matches(name.toLowerCase()));

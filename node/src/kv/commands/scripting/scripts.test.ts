@@ -153,7 +153,7 @@ describe('a script', () => {
 
   it('is held to the limits of keys and values', () => {
     const caller = new ScriptCaller();
-    assertError(caller.run("redis.call('SET', string.rep('k', 65537), 1)"), /key is too long/);
+    assertError(caller.run("redis.call('SET', string.rep('k', 2 ^ 20 + 1), 1)"), /key is too long/);
     assertError(caller.run(' '.repeat(SCRIPT_BYTES_MAX + 1)), /the limit is/);
     caller.store.state.agreedVersion = 3;
     assertError(caller.run("redis.call('RPUSH', 'l', string.rep('v', 2 ^ 23 + 1))"), /maximum allowed size/);

@@ -12,7 +12,7 @@ import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { refuseChanges } from '../support/element-limits.ts';
 import { optionalCount, popCountArgument } from '../support/pop-arguments.ts';
 import { answerChoice, chosenPositions, parseChoice } from '../support/random-choice.ts';
-import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
+import { cursorArgument, EMPTY_SCAN, scanCollection, scanOptions } from '../support/scan-options.ts';
 import { requireLengths } from '../support/string-values.ts';
 import { membersBetween } from './set-operations.ts';
 import { HEAP_BYTES, refuseMemory } from '../../work/budgets.ts';
@@ -173,7 +173,7 @@ export const SET_COMMANDS: readonly Command[] = [
       const cursor = cursorArgument(cursorText);
       const set = openSet(keyspace, key);
       if (set.length === 0) return EMPTY_SCAN;
-      const options = new ArgumentReader(args, 2).options(SCAN_OPTIONS);
+      const options = new ArgumentReader(args, 2).options(scanOptions(keyspace));
       return scanCollection(keyspace, set, cursor, options, ({ name }) => name);
     },
   }),

@@ -10,7 +10,7 @@ import type { Arguments } from '../../declaration/syntax.ts';
 import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { changeEach, COST, type LongWork } from '../../work/long-work.ts';
 import { answerChoice, parseChoice } from '../support/random-choice.ts';
-import { cursorArgument, EMPTY_SCAN, SCAN_OPTIONS, scanCollection } from '../support/scan-options.ts';
+import { cursorArgument, EMPTY_SCAN, scanCollection, scanOptions } from '../support/scan-options.ts';
 import { pairReply } from './member-replies.ts';
 
 export const SORTED_SET_COMMANDS: readonly Command[] = [
@@ -103,7 +103,7 @@ export const SORTED_SET_COMMANDS: readonly Command[] = [
       const cursor = cursorArgument(cursorText);
       const set = new SortedSet(keyspace, key);
       if (set.length === 0) return EMPTY_SCAN;
-      const options = new ArgumentReader(args, 2).options(SCAN_OPTIONS);
+      const options = new ArgumentReader(args, 2).options(scanOptions(keyspace));
       return scanCollection(
         keyspace,
         set,

@@ -3,17 +3,10 @@ import { Glob } from '../../../../lib/redis/glob.ts';
 import { ErrorReply, limitError, type Reply } from '../../../../lib/redis/reply.ts';
 import { type ArgumentReader, type Options, refuse } from '../../declaration/argument-reader.ts';
 import { SYNTAX_ERROR } from '../../error-replies.ts';
-import type { Keyspace } from '../../keyspace/keyspace.ts';
-import {
-  MATCH_STEPS,
-  MATCH_STEPS_MAX,
-  PATTERN_BYTE_STEPS,
-  PATTERN_BYTES_MAX,
-  SCAN_KEYS_MAX,
-} from '../../limits.ts';
+import type { Keyspace, Rules } from '../../keyspace/keyspace.ts';
+import { MATCH_STEPS, MATCH_STEPS_MAX, PATTERN_BYTE_STEPS, SCAN_KEYS_MAX } from '../../limits.ts';
 
 const INVALID_CURSOR = new ErrorReply('ERR invalid cursor');
-export const PATTERN_TOO_LONG = limitError(`ERR pattern is longer than ${PATTERN_BYTES_MAX} bytes`);
 export const TOO_MANY_STEPS = limitError(
   `ERR matching keys with this pattern takes more than ${MATCH_STEPS_MAX} steps`,
 );
@@ -22,7 +15,6 @@ export const TOO_MANY_STEPS = limitError(
 const CURSOR = /^(?:[+-]?\d{1,20})?$/;
 
 export const DEFAULT_SCAN_COUNT = 10;
-export const SCAN_OPTIONS = { MATCH: readGlob, COUNT: readCount };
 
 /** The reply for an absent collection. Redis checks the cursor before it, but not the options. */
 export const EMPTY_SCAN: Reply = ['0', []];
@@ -31,9 +23,23 @@ export function cursorArgument(text: string): number {
   return CURSOR.test(text) ? Number(text) : refuse(INVALID_CURSOR);
 }
 
-function readGlob(reader: ArgumentReader): Glob {
-  const pattern = reader.next();
-  if (pattern.length > PATTERN_BYTES_MAX) refuse(PATTERN_TOO_LONG);
+export function refuseLongPattern({ patternBytesMax }: Rules, pattern: string): ErrorReply | undefined {
+  if (pattern.length <= patternBytesMax) return undefined;
+  return limitError(`ERR pattern is longer than ${patternBytesMax} bytes`);
+}
+
+type ScanReaders = {
+  readonly MATCH: (reader: ArgumentReader) => Glob;
+  readonly COUNT: (reader: ArgumentReader) => number;
+};
+
+export function scanOptions({ rules }: Keyspace): ScanReaders {
+  return { MATCH: (reader) => globOf(rules, reader.next()), COUNT: readCount };
+}
+
+function globOf(rules: Rules, pattern: string): Glob {
+  const refusal = refuseLongPattern(rules, pattern);
+  if (refusal !== undefined) refuse(refusal);
   const glob = new Glob(pattern);
   glob.stepsMax = MATCH_STEPS_MAX;
   return glob;
@@ -53,7 +59,7 @@ export function scanCollection<Entry>(
   keyspace: Keyspace,
   collection: Scannable<Entry>,
   cursor: number,
-  { MATCH: glob, COUNT: count = DEFAULT_SCAN_COUNT }: Options<typeof SCAN_OPTIONS>,
+  { MATCH: glob, COUNT: count = DEFAULT_SCAN_COUNT }: Options<ScanReaders>,
   nameOf: (entry: Entry) => string,
   valueOf?: (entry: Entry) => string,
 ): Reply {

@@ -2,20 +2,18 @@
  * Validates the keys that clients send. Internally a key is a byte string with one character per byte
  * (latin1).
  */
+import { CREATED_KEY_BYTES_MAX } from '../../../kv/limits.ts';
 import type { Problem } from '../transport/problem.ts';
 
-/** A key is copied into every index, listing and log entry; 64 KiB is far beyond any sensible path. */
-export const KEY_BYTES_MAX = 64 * 1024;
-
 /** Returns the problem with a key, or undefined if the key is valid. */
-export function keyProblem(key: string): Problem | undefined {
-  if (key.length <= KEY_BYTES_MAX) return undefined;
+export function keyProblem(key: string, bytesMax: number = CREATED_KEY_BYTES_MAX): Problem | undefined {
+  if (key.length <= bytesMax) return undefined;
   return {
     status: 414,
     name: 'key-too-long',
     title: 'Key too long',
-    detail: `a key must be at most ${KEY_BYTES_MAX} bytes: it is ${key.length}`,
-    more: { bytesMax: KEY_BYTES_MAX },
+    detail: `a key must be at most ${bytesMax} bytes: it is ${key.length}`,
+    more: { bytesMax },
   };
 }
 

@@ -4,7 +4,8 @@ import type { Condition } from '../../../kv/wrappers/condition.ts';
 import { INTERNAL } from '../../../kv/wrappers/internal-codes.ts';
 import type { QueuedCommand } from '../../../kv/wrappers/multi-exec.ts';
 import type { Comparison, Txn } from '../../../kv/wrappers/conditional-txn.ts';
-import { bytesOf, KEY_BYTES_MAX } from './key.ts';
+import { CREATED_KEY_BYTES_MAX } from '../../../kv/limits.ts';
+import { bytesOf } from './key.ts';
 import { checkExpiry, putUntil } from './dated-put.ts';
 import { parseJsonBody } from '../transport/json-body.ts';
 import { parseTtl } from '../transport/query.ts';
@@ -89,8 +90,12 @@ function ttlOf({ ttl }: Fields, where: string): string {
 
 function keyOf(fields: Fields, where: string): string {
   const key = bytesIn(fields, 'key', where);
-  if (key === '' || key.length > KEY_BYTES_MAX) {
-    throw new InvalidInput(`the length of ${where}.key`, key.length, `must be 1 to ${KEY_BYTES_MAX} bytes`);
+  if (key === '' || key.length > CREATED_KEY_BYTES_MAX) {
+    throw new InvalidInput(
+      `the length of ${where}.key`,
+      key.length,
+      `must be 1 to ${CREATED_KEY_BYTES_MAX} bytes`,
+    );
   }
   return key;
 }

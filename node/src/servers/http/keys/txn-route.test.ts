@@ -87,7 +87,7 @@ test('errors of a transaction name field, value and rule', async (t) => {
     [{ success: [{ set: {} }] }, 'a field of success[0] must be one of put, delete, get: it is "set"'],
     [{ success: [{ put: { key: 'a' } }] }, 'success[0].put.value must be a string: it is null'],
     [{ failure: [{ get: { key: 7 } }] }, 'failure[0].get.key must be a string: it is 7'],
-    [{ success: [get('')] }, 'the length of success[0].get.key must be 1 to 65536 bytes: it is 0'],
+    [{ success: [get('')] }, 'the length of success[0].get.key must be 1 to 1048576 bytes: it is 0'],
     [
       { success: [{ get: { key: 'a', ttl: '1' } }] },
       'a field of success[0].get must be one of key, keyEncoding: it is "ttl"',

@@ -6,7 +6,6 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { test } from 'node:test';
 import { ConnectionLimiter } from '../../../../lib/net/connection-limits.ts';
 import { BODY_BYTES_MAX } from './body.ts';
-import { KEY_BYTES_MAX } from '../keys/key.ts';
 import { httpServerFor, listeningDuring, runHttpServer } from '../testing/running-server.ts';
 import { StoreReplica } from '../../../replica/testing/store-replica.ts';
 import { ScriptedReplica } from '../../resp/testing/scripted-replica.ts';
@@ -136,13 +135,27 @@ test('invalid JSON gets a short refusal, however deep or long it is', async (t) 
   }
 });
 
-test('a key of 64 KiB is accepted even when every byte is escaped, one byte more gets 414', async (t) => {
+test('a key of 64 KiB fits into a URL even when every byte is escaped', async (t) => {
   const { url } = await runHttpServer(t);
-  const longest = '%6B'.repeat(KEY_BYTES_MAX);
-  assert.equal((await fetch(url(`/v1/kv/${longest}`), { method: 'PUT', body: 'x' })).status, 201);
-  const longer = await fetch(url(`/v1/kv/${longest}k`), { method: 'PUT', body: 'x' });
+  assert.equal(
+    (await fetch(url(`/v1/kv/${'%6B'.repeat(65_536)}`), { method: 'PUT', body: 'x' })).status,
+    201,
+  );
+});
+
+test('a key of 1 MiB is written by a transaction and read by a query, and one byte more is refused', async (t) => {
+  const { url } = await runHttpServer(t);
+  const post = (path: string, body: string): Promise<Response> => fetch(url(path), { method: 'POST', body });
+  const put = (key: string): Promise<Response> =>
+    post('/v1/txn', JSON.stringify({ success: [{ put: { key, value: 'x' } }] }));
+  const [key, escaped] = [' '.repeat(2 ** 20), '%20'.repeat(2 ** 20)];
+  assert.deepEqual([(await put(key)).status, (await put(`${key}k`)).status], [200, 400]);
+  assert.equal(await (await post('/v1/query', `key=${escaped}`)).text(), 'x');
+  const longer = await post('/v1/query', `key=${escaped}k`);
   assert.equal(longer.status, 414);
-  assert.match(await longer.text(), /must be at most 65536 bytes: it is 65537/);
+  assert.match(await longer.text(), /must be at most 1048576 bytes: it is 1048577/);
+  for (const body of ['&'.repeat(2 ** 20), 'key=a b', 'key=a#', 'key=%', 'unknown=1'])
+    assert.equal((await post('/v1/query', body)).status, 400);
 });
 
 test('oversized headers get 431, and what is not HTTP gets 400, both as problems', async (t) => {

@@ -3,20 +3,21 @@
  * passes URLs on in the same way; `decodeURIComponent` would insist on UTF-8.
  */
 
+const PERCENT = 0x25;
+const DIGITS = '0123456789ABCDEF';
+
 /** Decodes `text` to bytes. Returns undefined if a `%` is not followed by two hexadecimal digits. */
 export function percentDecode(text: string): string | undefined {
-  let percent = text.indexOf('%');
-  if (percent < 0) return text;
-  let decoded = '';
-  let start = 0;
-  while (percent >= 0) {
-    const byte = hexadecimalByte(text.charCodeAt(percent + 1), text.charCodeAt(percent + 2));
+  if (!text.includes('%')) return text;
+  const bytes = Buffer.from(text, 'latin1');
+  let length = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    let byte = text.charCodeAt(at);
+    if (byte === PERCENT) byte = hexadecimalByte(text.charCodeAt(++at), text.charCodeAt(++at));
     if (byte < 0) return undefined;
-    decoded += text.slice(start, percent) + String.fromCharCode(byte);
-    start = percent + 3;
-    percent = text.indexOf('%', start);
+    bytes[length++] = byte;
   }
-  return decoded + text.slice(start);
+  return bytes.toString('latin1', 0, length);
 }
 
 /** Like `percentDecode`, for one part of a query or a form, where `+` stands for a space. */
@@ -26,14 +27,18 @@ export function formDecode(text: string): string | undefined {
 
 /** Escapes all but the unreserved characters, so that the bytes survive every URL parser. */
 export function percentEncode(bytes: string): string {
-  let encoded = '';
+  const encoded = Buffer.allocUnsafe(3 * bytes.length);
+  let length = 0;
   for (let index = 0; index < bytes.length; index += 1) {
     const byte = bytes.charCodeAt(index);
-    encoded += isUnreserved(byte)
-      ? String.fromCharCode(byte)
-      : `%${byte.toString(16).toUpperCase().padStart(2, '0')}`;
+    if (isUnreserved(byte)) encoded[length++] = byte;
+    else {
+      encoded[length++] = PERCENT;
+      encoded[length++] = DIGITS.charCodeAt(byte >>> 4);
+      encoded[length++] = DIGITS.charCodeAt(byte & 15);
+    }
   }
-  return encoded;
+  return encoded.toString('latin1', 0, length);
 }
 
 function hexadecimalByte(high: number, low: number): number {

@@ -41,5 +41,8 @@ export const NOT_READY_RETRY_MS = 1_000;
 /** The messages read from one client in one turn of the event loop. They take a millisecond or two. */
 export const MESSAGES_PER_TURN_MAX = 100;
 
-/** The longest message of a client: a key of 64 KiB with each byte escaped as `\u00XX`, and the rest. */
-export const CLIENT_MESSAGE_BYTES_MAX = 6 * 64 * 1024 + 4 * 1024;
+/** Each watch keeps its key or prefix in memory. A longer key can be watched through a prefix. */
+export const WATCHED_KEY_BYTES_MAX = 64 * 1024;
+
+/** The longest message of a client: a key with each byte escaped as `\u00XX`, and the rest. */
+export const CLIENT_MESSAGE_BYTES_MAX = 6 * WATCHED_KEY_BYTES_MAX + 4 * 1024;

@@ -1,7 +1,8 @@
 /** Parses the messages that a client sends on a watch WebSocket. Each text message holds one JSON object. */
 import { InvalidInput } from '../../../../lib/errors.ts';
 import { DATABASES_MAX } from '../../../kv/limits.ts';
-import { bytesOf, KEY_BYTES_MAX } from '../keys/key.ts';
+import { bytesOf } from '../keys/key.ts';
+import { WATCHED_KEY_BYTES_MAX } from './watch-limits.ts';
 import { parseScope, type Scope } from '../sharding/scope.ts';
 
 export interface CreateMessage extends Scope {
@@ -121,8 +122,8 @@ function bytes(record: Readonly<Record<string, unknown>>, name: string): string 
     throw new InvalidInput(name, text.slice(0, 100), 'must be base64');
   }
   const latin1 = encoding === 'base64' ? Buffer.from(text, 'base64').toString('latin1') : bytesOf(text);
-  if (latin1.length > KEY_BYTES_MAX) {
-    throw new InvalidInput(name, `${text.slice(0, 100)}…`, `must be at most ${KEY_BYTES_MAX} bytes`);
+  if (latin1.length > WATCHED_KEY_BYTES_MAX) {
+    throw new InvalidInput(name, `${text.slice(0, 100)}…`, `must be at most ${WATCHED_KEY_BYTES_MAX} bytes`);
   }
   return latin1;
 }

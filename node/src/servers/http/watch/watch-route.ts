@@ -33,7 +33,7 @@ import {
 } from '../transport/query.ts';
 import { onlyMethods } from '../transport/routes.ts';
 import { WatchConnections } from './watch-connections.ts';
-import { CLIENT_MESSAGE_BYTES_MAX } from './watch-limits.ts';
+import { CLIENT_MESSAGE_BYTES_MAX, WATCHED_KEY_BYTES_MAX } from './watch-limits.ts';
 import type { WatchContext } from './watch-context.ts';
 import { WatchBatching } from './watch-batching.ts';
 import { WatchSocket } from './watch-socket.ts';
@@ -143,7 +143,7 @@ export class WatchRoute {
 
   #stream(query: string, request: Request, response: Response): void {
     const watchRequest = parseWatchQuery(query, request.headers['last-event-id']);
-    const problem = keyProblem(watchRequest.key);
+    const problem = keyProblem(watchRequest.key, WATCHED_KEY_BYTES_MAX);
     if (problem !== undefined) {
       sendProblem(response, problem);
       return;

@@ -100,7 +100,7 @@ export function refuseData(
   replica: ReplicaApi,
 ): ErrorReply | undefined {
   const refusal = args.length <= BASIC_COUNT_MAX ? undefined : refuseManyKeys(command, args, replica);
-  return refusal ?? refuseLongKey(command, args);
+  return refusal ?? refuseLongKey(command, args, replica.appliedRules.createdKeyBytesMax);
 }
 
 function refuseManyKeys(

@@ -2,11 +2,10 @@
  * The commands that manage and list subscriptions. `PUBLISH` is in `kv/commands/pubsub/publish.ts`, because
  * it can go through the log.
  */
-import { PATTERN_TOO_LONG } from '../../../kv/commands/support/scan-options.ts';
+import { refuseLongPattern } from '../../../kv/commands/support/scan-options.ts';
 import { tooManyPatterns } from '../../../kv/commands/pubsub/channel-patterns.ts';
 import { keySlot } from '../../../../lib/redis/key-slot.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
-import { PATTERN_BYTES_MAX } from '../../../kv/limits.ts';
 import { Confirmations } from '../wire/client-reply.ts';
 import { subscriberOf } from '../client/client-subscriber.ts';
 import type { ChannelKind } from '../client/push-modes.ts';
@@ -107,7 +106,10 @@ export const PUBSUB_COMMANDS: readonly ConnectionCommand[] = [
 
 function subscribe(command: string, kind: ChannelKind): Run {
   return (caller, names) => {
-    if (kind === 'pattern' && names.some((name) => name.length > PATTERN_BYTES_MAX)) return PATTERN_TOO_LONG;
+    for (const pattern of kind === 'pattern' ? names : []) {
+      const tooLong = refuseLongPattern(caller.server.replica.appliedRules, pattern);
+      if (tooLong !== undefined) return tooLong;
+    }
     const refusal = refuseMovedChannels(caller, kind, names) ?? refuseNames(caller, kind, names);
     if (refusal !== undefined) return refusal;
     const subscriber = subscriberOf(caller);
@@ -172,7 +174,8 @@ function channelQueries(prefix: '' | 'SHARD', kind: ChannelKind, what: string): 
       summary: `Return the ${what} that have subscribers in the cluster`,
       run: (caller, [name, pattern = '*', ...rest]) => {
         if (rest.length > 0) return tooManyPatterns(name);
-        if (pattern.length > PATTERN_BYTES_MAX) return PATTERN_TOO_LONG;
+        const tooLong = refuseLongPattern(caller.server.replica.appliedRules, pattern);
+        if (tooLong !== undefined) return tooLong;
         return replyFromCounts(caller, { kind, pattern }, (counts) =>
           [...counts.keys()].filter(
             (channel) => !isHiddenChannel(caller.server.replica, caller.client, channel),

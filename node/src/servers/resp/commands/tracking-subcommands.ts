@@ -1,8 +1,7 @@
 /** The subcommands of CLIENT for client-side caching. */
 import { quotable, SYNTAX_ERROR } from '../../../kv/error-replies.ts';
-import { PATTERN_BYTES_MAX } from '../../../kv/limits.ts';
 import { ErrorReply, MapReply, OK, SetReply } from '../../../../lib/redis/reply.ts';
-import { PREFIXES_MAX } from '../../../pubsub/limits.ts';
+import { PREFIX_BYTES_MAX, PREFIXES_MAX } from '../../../pubsub/limits.ts';
 import type { ClientReply } from '../wire/client-reply.ts';
 import { ClientTracking } from '../client/client-tracking.ts';
 import type { TrackingMode, TrackingOptions } from '../client/push-modes.ts';
@@ -116,7 +115,7 @@ function refusePrefixes(given: readonly string[], present: readonly string[]): s
   if (given.length + present.length > PREFIXES_MAX)
     return `too many prefixes: the limit is ${PREFIXES_MAX} for a client`;
   for (const [index, prefix] of given.entries()) {
-    if (prefix.length > PATTERN_BYTES_MAX) return `prefix is longer than ${PATTERN_BYTES_MAX} bytes`;
+    if (prefix.length > PREFIX_BYTES_MAX) return `prefix is longer than ${PREFIX_BYTES_MAX} bytes`;
     const overlaps = (other: string): boolean => other.startsWith(prefix) || prefix.startsWith(other);
     const existing = present.find(overlaps);
     const other = existing ?? given.slice(index + 1).find(overlaps);
