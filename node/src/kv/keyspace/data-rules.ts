@@ -15,6 +15,7 @@ export interface DataRules<Keyspace> {
   // Keys and space.
 
   readonly databasesMax: number;
+  readonly createdKeyBytesMax: number;
   /** What a key counts towards the data size, in addition to its name and its value. */
   readonly recordBytes: number;
   /** A command with more keys processes them in key order. */
@@ -72,6 +73,7 @@ export interface DataRules<Keyspace> {
   /** The temporary memory that all paused reads may hold together. */
   readonly pausedReadsBytesMax: (keyspace: Keyspace) => number;
   readonly fixedLimits: FixedLimits;
+  readonly patternBytesMax: number;
   /** The limits of `KEYS` in a transaction or a script. */
   readonly keysMatching: MatchLimits;
   readonly scanMatching: Omit<MatchLimits, 'walkStepsMax'>;
@@ -139,6 +141,8 @@ export interface DataRules<Keyspace> {
     count: number,
   ) => Generator<undefined, Reply | LazyReply, undefined>;
   readonly streamEntryBytesMax: number;
+  /** A block of approximate trimming ends before the entry with which it would exceed this size. */
+  readonly streamBlockBytesMax: number;
   /** Whether `XADD` and `XTRIM` accept this deletion policy. */
   readonly isTrimPolicy: (keyword: string) => boolean;
   /** Whether `+` means the last entry to `XREAD`, and has an error of its own in `XREADGROUP`. */
