@@ -9,9 +9,10 @@
  * The real garbage collector runs at different times on each replica, so the footprint follows a
  * deterministic rule: the memory that a loop iteration has allocated is subtracted when the iteration ends,
  * unless it may still be reachable. Every operation that stores a value where it outlives the iteration must
- * call `keepAllocated`.
+ * call `keepAllocated`. `collector.ts` finds the remaining garbage from time to time.
  */
 import { noteProgress } from '../../../lib/progress-counter.ts';
+import { generations, pinGenerations, resetGenerations } from './generations.ts';
 
 /** Aborts a run. It is not a `LuaError`, so `pcall` does not catch it. */
 export class BudgetExceeded extends Error {
@@ -68,6 +69,8 @@ export interface BudgetSettings {
   readonly footprintBytes?: number;
   /** Whether loops give their garbage back to the footprint. */
   readonly reclaimsGarbage?: boolean;
+  /** Whether they also measure what is still reachable: see `collector.ts`. */
+  readonly collectsGarbage?: boolean;
   /** `spendOverhead` is free until the run has taken this many steps. */
   readonly stepsWithoutOverhead?: number;
   readonly onFootprint?: FootprintListener | undefined;
@@ -128,15 +131,42 @@ export function keepAllocated(): void {
   footprint.keptBytes = Math.max(footprint.keptBytes, footprint.bytes - footprint.heldBytes);
 }
 
+/** Like `keepAllocated`, if the host keeps a value where the collector cannot find it. */
+export function pinAllocated(): void {
+  keepAllocated();
+  pinGenerations(luaBytes());
+}
+
+/** Like `kept`, if the function `self` assigns a variable of an outer function. */
+export function keptOutside<Value>(value: Value, self: object): Value {
+  if (generations.clock > 0 && (typeof value === 'string' || typeof value === 'object'))
+    generations.changed.add(self);
+  return kept(value);
+}
+
 /** For a value that is assigned to a variable, which may have been declared outside of the loop. */
 export function kept<Value>(value: Value): Value {
   if (typeof value === 'string' || typeof value === 'object') keepAllocated();
   return value;
 }
 
-/** Returns the argument for `reclaimGarbage`. It is called before a loop. */
-export function markLoop(): number {
+/** The memory of Lua values. Before a loop, it gives the argument for `reclaimGarbage`. */
+export function luaBytes(): number {
   return footprint.bytes - footprint.heldBytes;
+}
+
+export function roomBytes(): number {
+  return footprint.bytesMax - footprint.bytes;
+}
+
+/** Gives back the memory of Lua values beyond `bytes`. */
+export function settleLuaBytes(bytes: number): void {
+  const garbageBytes = luaBytes() - bytes;
+  if (garbageBytes <= 0) return;
+  footprint.bytes -= garbageBytes;
+  footprint.keptBytes = bytes;
+  footprint.nextCheckBytes = Math.min(footprint.bytesMax, footprint.bytes + CHECK_INTERVAL_BYTES);
+  spendSteps(Math.floor(garbageBytes / GARBAGE_BYTES_PER_STEP));
 }
 
 /**
@@ -156,6 +186,7 @@ export function reclaimGarbage(mark: number, reservedBytes: number): number {
 
 function checkFootprint(): void {
   if (footprint.bytes > footprint.bytesMax) throw new BudgetExceeded('memory');
+  generations.copiesParts = generations.clock > 0;
   footprint.nextCheckBytes = Math.min(footprint.bytesMax, footprint.bytes + CHECK_INTERVAL_BYTES);
   onGrowth?.(footprint.bytes);
 }
@@ -173,14 +204,13 @@ export function resetBudget(settings: BudgetSettings): void {
   footprint.bytesMax = settings.footprintBytes ?? UNLIMITED;
   footprint.nextCheckBytes = Math.min(footprint.bytesMax, CHECK_INTERVAL_BYTES);
   footprint.overheadFromSteps = settings.steps - (settings.stepsWithoutOverhead ?? 0);
+  resetGenerations(settings.collectsGarbage === true, CHECK_INTERVAL_BYTES);
   onGrowth = settings.onFootprint;
 }
 
 /** What `collectgarbage` reports. */
 export function allocatedBytes(): number {
-  return budget.bytesMax === UNLIMITED
-    ? footprint.bytes - footprint.heldBytes
-    : budget.bytesMax - budget.bytes;
+  return budget.bytesMax === UNLIMITED ? luaBytes() : budget.bytesMax - budget.bytes;
 }
 
 /** Whether the run has met a limit that the Lua of Redis does not have, such as a shallower stack. */

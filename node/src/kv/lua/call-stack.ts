@@ -1,6 +1,6 @@
 /** The stack of active calls, and errors that refer to a position in it. */
 import { spendOverhead, spendSteps, spendString } from './budget.ts';
-import { noteCut } from './shared-strings.ts';
+import { owned } from './shared-strings.ts';
 import type { OperandName, Site } from './site.ts';
 import { type LuaFunction, type LuaValue, typeName } from './values.ts';
 
@@ -42,8 +42,7 @@ export class LuaError {
   constructor(value: LuaValue, site: Site | undefined = innermostSite()) {
     spendSteps(THROW_STEPS + ((callStack.top?.stackBytes ?? 0) >> UNWOUND_BYTES_PER_STEP_LOG2));
     // A message may quote a part of the source or of an argument.
-    if (typeof value === 'string') noteCut(value.length);
-    this.value = value;
+    this.value = typeof value === 'string' ? owned(value) : value;
     this.site = site;
   }
 }

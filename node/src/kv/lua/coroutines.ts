@@ -2,7 +2,7 @@
  * Suspendable functions. They are generators that yield each of their calls to a driver loop, which maintains
  * their stack.
  */
-import { keepAllocated, spendBytes, spendSteps } from './budget.ts';
+import { pinAllocated, spendBytes, spendSteps } from './budget.ts';
 import { callStack, type Frame, LuaError } from './call-stack.ts';
 import { call, pushFrame, replaceFrame } from './calls.ts';
 import { perRun, runSettings } from './run.ts';
@@ -70,11 +70,11 @@ export class Coroutine extends LuaOpaque {
     callStack.bytesMax -= top?.stackBytes ?? 0;
     callStack.top = this.#top;
     // Each side of a switch keeps its variables while the loops of the other side continue.
-    keepAllocated();
+    pinAllocated();
     const outcome = this.#proceed(args);
     this.status = outcome instanceof LuaError || this.#stack.length === 0 ? 'dead' : 'suspended';
     this.#keepFrames();
-    keepAllocated();
+    pinAllocated();
     this.#globals = thread.globals;
     if (resumer !== undefined) resumer.status = 'running';
     thread.coroutine = resumer;

@@ -41,6 +41,11 @@ export class Iteration {
     this.#walked = isWalk && state instanceof LuaTable ? state : undefined;
   }
 
+  /** The values that the loop keeps alive. */
+  get held(): LuaValue[] {
+    return [this.#iterator, this.#state, this.key, this.value, ...this.results];
+  }
+
   advance(): boolean {
     const table = this.#walked;
     if (table === undefined) {

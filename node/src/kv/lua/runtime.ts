@@ -1,8 +1,9 @@
 /** Everything that compiled code can refer to. */
-import { kept, markLoop, reclaimGarbage, spendBytes, spendList, spendSteps } from './budget.ts';
+import { kept, keptOutside, luaBytes, reclaimGarbage, spendBytes, spendList, spendSteps } from './budget.ts';
 import { errorAt } from './call-stack.ts';
 import type { Site } from './site.ts';
 import { call, requestCall, tailCall } from './calls.ts';
+import { Generation } from './collector.ts';
 import { type ResumableBody, ResumableFunction } from './coroutines.ts';
 import { Iteration } from './iteration.ts';
 import { toNumber } from './numbers.ts';
@@ -21,6 +22,7 @@ import {
 } from './operators.ts';
 import {
   allResults,
+  CAPTURES,
   firstResult,
   type FunctionBody,
   LuaFunction,
@@ -37,6 +39,8 @@ const RESUMABLE_CLOSURE_BYTES = 512;
 const RESUMABLE_CLOSURE_STEPS = 200;
 
 export const RUNTIME = {
+  CAPTURES,
+  Generation,
   Iteration,
   LuaTable,
   NO_RESULTS,
@@ -53,11 +57,12 @@ export const RUNTIME = {
   firstResult,
   index,
   kept,
+  keptOutside,
   lengthOf,
   lessOrEqual,
   lessThan,
   loopNumber,
-  markLoop,
+  luaBytes,
   modulo,
   reclaimGarbage,
   requestCall,
@@ -102,6 +107,7 @@ function setElements(table: LuaTable, count: number, results: Results): void {
     else table.append(value);
     place++;
   }
+  table.noteChange();
   spendSteps(place - count);
 }
 

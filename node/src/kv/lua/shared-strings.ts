@@ -2,8 +2,10 @@
  * How V8 shares the memory of strings. A substring points into its source and keeps all of it alive, even
  * after the budget has been credited for the source. The host must therefore copy the strings that it keeps,
  * but only once the run has cut one from a long source. Code that gives a script such a string must call
- * `noteCut`.
+ * `owned`. The collector counts a string by its length, so a script that needs it gets copies too.
  */
+import { spendString } from './budget.ts';
+import { generations } from './generations.ts';
 
 /** V8 copies shorter substrings and concatenations. */
 const SLICE_LENGTH_MIN = 13;
@@ -13,14 +15,19 @@ const SHORT_SOURCE_LENGTH_MAX = 256;
 /** Whether a string of the current run may point into a long one. */
 export const substrings = { mayHoldSource: false };
 
-export function noteCut(length: number, sourceLength: number = Infinity): void {
-  if (length >= SLICE_LENGTH_MIN && sourceLength > SHORT_SOURCE_LENGTH_MAX) substrings.mayHoldSource = true;
+/** Returns the text, which may point into another one, in a form that the script may get. */
+export function owned(text: string, sourceLength: number = Infinity): string {
+  if (text.length < SLICE_LENGTH_MIN) return text;
+  if (generations.copiesParts) return detached(text);
+  if (sourceLength > SHORT_SOURCE_LENGTH_MAX) substrings.mayHoldSource = true;
+  return text;
 }
 
 /** Like `slice`, for a string that the script gets. */
 export function cut(text: string, start: number, end: number): string {
-  noteCut(end - start, text.length);
-  return text.slice(start, end);
+  const part = text.slice(start, end);
+  if (generations.copiesParts && part.length >= SLICE_LENGTH_MIN) spendString(part.length);
+  return owned(part, text.length);
 }
 
 /** Returns an equal string that keeps no other one alive. */

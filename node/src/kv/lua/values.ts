@@ -1,5 +1,6 @@
 /** The values of Lua. `nil` is `undefined`, and a string has one character for each byte. */
 import { spendBytes, spendOverhead, spendScan, spendSteps } from './budget.ts';
+import { generations } from './generations.ts';
 import type { FieldSite, Site } from './site.ts';
 
 export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | LuaOpaque;
@@ -38,6 +39,22 @@ export class LuaFunction {
     this.body = body;
     this.environment = environment;
     this.frameBytes = frameBytes;
+  }
+}
+
+/** A compiled function that gets this array as its arguments returns the values of its upvalues instead. */
+export const CAPTURES: LuaValue[] = [];
+
+/** A host function that keeps values of the script alive. */
+export class HostClosure extends LuaFunction {
+  readonly captures: readonly LuaValue[];
+  /** The memory of its own state. */
+  readonly stateBytes: number;
+
+  constructor(captures: readonly LuaValue[], stateBytes: number, body: FunctionBody) {
+    super(body);
+    this.stateBytes = stateBytes;
+    this.captures = captures;
   }
 }
 
@@ -88,6 +105,10 @@ export class LuaTable {
   metatable: LuaTable | undefined = undefined;
   /** Applies to scripts, but not to the host. */
   isReadOnly = false;
+  /** See `generations`. */
+  readonly birth: number;
+  /** The last collection that has reached this table. */
+  mark = 0;
   /** Alternating keys and values. A removed field keeps its key, so that a traversal can continue from it. */
   #fields: LuaValue[] = NO_FIELDS;
   #index: Map<LuaValue, number> | undefined = undefined;
@@ -97,6 +118,26 @@ export class LuaTable {
   constructor(elements: LuaValue[] = []) {
     spendBytes(TABLE_BYTES + ELEMENT_BYTES * elements.length);
     this.elements = elements;
+    this.birth = generations.clock;
+  }
+
+  /** Must follow a change that `set` and `append` do not make, if it adds a value. */
+  noteChange(): void {
+    if (this.birth < generations.clock) generations.changed.add(this);
+  }
+
+  /** Visits all values and keys, including the keys of removed fields. */
+  visitContents(visit: (value: LuaValue) => void): void {
+    for (const element of this.elements) visit(element);
+    for (const keyOrValue of this.#fields) visit(keyOrValue);
+  }
+
+  /** The memory of the table without its keys and values. */
+  get ownBytes(): number {
+    const { elements } = this;
+    const spareBytes = SPARE_PLACES_BYTES * Math.min(elements.length, SHORT_ARRAY_LENGTH);
+    const fieldsBytes = ((FIELD_BYTES + FIELD_OVERHEAD_BYTES) * this.#fields.length) / 2;
+    return TABLE_BYTES + ELEMENT_BYTES * elements.length + spareBytes + fieldsBytes;
   }
 
   get(key: LuaValue): LuaValue {
@@ -135,6 +176,7 @@ export class LuaTable {
       if (place >= 0) this.#replace(place, value);
       else if (value !== undefined) this.#add(key, value);
     }
+    this.noteChange();
   }
 
   /** Adds an element, even nil. Fields whose keys follow it become elements. */
@@ -145,6 +187,7 @@ export class LuaTable {
       if (this.elements.length < SHORT_ARRAY_LENGTH) spendOverhead(SPARE_PLACES_BYTES);
       this.elements.push(next);
       const place = this.mayHaveFields ? this.#find(this.elements.length + 1) : -1;
+      this.noteChange();
       if (place < 0) return;
       next = this.#fields[place + 1];
       this.#replace(place, undefined);

@@ -3,7 +3,7 @@
  * each `FCALL`, because local variables that persisted between calls would be missing on a replica that
  * starts from a snapshot.
  */
-import { keepAllocated, spendSteps } from '../lua/budget.ts';
+import { pinAllocated, spendSteps } from '../lua/budget.ts';
 import { call } from '../lua/calls.ts';
 import { toText } from '../lua/numbers.ts';
 import type { Chunk } from '../lua/compiler/compiler.ts';
@@ -83,7 +83,7 @@ function register(args: LuaValue[]): Results {
   const name = registration.name.toLowerCase();
   if (registered.has(name)) raise('ERR Function already exists in the library');
   registered.set(name, registration);
-  keepAllocated();
+  pinAllocated();
   return NO_RESULTS;
 }
 

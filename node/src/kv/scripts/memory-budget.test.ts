@@ -277,16 +277,30 @@ describe('the memory that a script holds', THOROUGH_ONLY, () => {
          return 1
        end`,
     ],
+    ['parts of garbage', 2000, "(i .. ('x'):rep(1e4)):sub(1, 20)"],
+    [
+      'texts that were appended to',
+      200,
+      'f()',
+      "local function f() local s = '' for j = 1, 5000 do s = s .. 'x' end return s end",
+    ],
+    [
+      'tables that were filled and dropped',
+      2000,
+      'f({})',
+      "local function f(t) for j = 1, 9 do t[j] = ('x'):rep(1e3) end return 1 end",
+    ],
     ['messages', 10_000, "redis.call('PUBLISH', 'c', 'm')"],
     ['writes', 10_000, "redis.call('RPUSH', 'l', i)"],
     ['created keys', 20_000, "redis.call('SET', 'key:' .. i, i) and 1"],
     ['overwritten keys', 20_000, "redis.call('INCR', 'old:' .. i)"],
-    ['deleted keys', 20_000, "redis.call('DEL', 'old:' .. i)"],
+    ['deleted keys', 100_000, "redis.call('DEL', 'old:' .. i)"],
     ['flushes', 100, "redis.call('SET', 'a', 1) and redis.call('FLUSHALL')"],
   ] as const) {
     it(`is covered by its footprint: ${kind}`, () => {
       const caller = new BudgetCaller().agree(1024);
       const { store } = caller;
+      store.executor.execute(INTERNAL.safeQuota, [String(1024 * MIB), '1'], caller);
       store.effects.listener = () => undefined;
       if (expression.includes('old:'))
         caller.run(`for i = 1, ${count} do redis.call('SET', 'old:' .. i, i) end`);

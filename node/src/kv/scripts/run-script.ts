@@ -113,6 +113,7 @@ export function withinBudget<Result extends Reply | object>(
     stepsWithoutOverhead: allowed.stepsWithoutOverhead,
     onFootprint: isReading ? host.onGarbage : host.onFootprint,
     reclaimsGarbage: allowed.reclaimsGarbage,
+    collectsGarbage: store.account.isKept,
     seed: Math.floor(random * 2 ** 31),
     globals: rules.scriptGlobals[script.globals],
   };

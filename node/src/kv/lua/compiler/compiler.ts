@@ -32,7 +32,12 @@ export function compile(
   isResumable: boolean = false,
   onMemory?: (bytes: number) => void,
 ): Chunk {
-  const unit: Unit = { chunkName, isResumable: isResumable || source.includes('coroutine'), constants: [] };
+  const unit: Unit = {
+    chunkName,
+    isResumable: isResumable || source.includes('coroutine'),
+    constants: [],
+    listedVariables: 0,
+  };
   const tree = parse(source, chunkName, () => onMemory?.(COMPILING_BYTES_PER_TOKEN));
   const main = closureCode(tree, unit);
   // oxlint-disable-next-line typescript/no-implied-eval -- the code holds no text of the script

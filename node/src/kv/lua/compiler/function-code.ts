@@ -14,6 +14,8 @@ export interface Unit {
   /** Its functions are generators, which coroutines can suspend. */
   readonly isResumable: boolean;
   readonly constants: Constant[];
+  /** The number of variables that its loops name for the collector. */
+  listedVariables: number;
 }
 
 /** Native stack use: the base cost of a call, and the cost of each variable. */
@@ -31,6 +33,8 @@ const INLINED_OPERATIONS_MAX = 64;
 const LEVEL_BYTES = 1536;
 const FREE_LEVELS = 64;
 const CAPTURED_VARIABLE_BYTES = 48;
+/** Later loops start no collection, because their code would grow faster than the source. */
+const LISTED_VARIABLES_MAX = 50_000;
 const INTERNED_LENGTH_MAX = 64;
 /** Longer code stays in parts, because it would be copied again for each function around it. */
 const COMPACT_LENGTH_MAX = 32 * 1024;
@@ -43,6 +47,9 @@ export class FunctionCode {
   readonly #registers = new Set<string>(['m']);
   /** The temporaries and the declared variables of the innermost loop. */
   #written = new Set<string>();
+  /** The variables that are in scope. */
+  readonly #variables: Variable[] = [];
+  #collects = false;
   #steps = 0;
   #bytes = 0;
   #depth = 0;
@@ -69,7 +76,7 @@ export class FunctionCode {
   }
 
   get text(): string {
-    let text = `let ${[...this.#registers].join()};`;
+    let text = `let ${[...this.#registers].join()};${this.#collects ? 'const G=new Generation();' : ''}`;
     // Unlike `join`, this does not copy inner functions once for each level around them.
     for (const line of this.#lines) text += line;
     return compact(text);
@@ -88,7 +95,9 @@ export class FunctionCode {
     this.#steps = 1;
     this.#bytes = 0;
     this.#depthMax = Math.max(this.#depthMax, ++this.#depth);
+    const outerVariables = this.#variables.length;
     write();
+    this.#variables.length = outerVariables;
     this.#depth--;
     const captures = this.#bytes > 0 ? `spendBytes(${this.#bytes});` : '';
     this.#lines[place] = compact(`${head}{spendSteps(${this.#steps});${captures}`);
@@ -109,12 +118,32 @@ export class FunctionCode {
     const written = (this.#written = new Set(['m']));
     const place = this.#lines.length;
     const { temporaryCount } = this;
+    const collection = this.#collection(reserve);
     this.block('', write);
     this.#written = outer;
     for (const register of written) outer.add(register);
     for (let index = 0; index < temporaryCount; index++) written.delete(`t${index}`);
-    const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})`;
-    this.#lines[place] = compact(`var ${mark}=markLoop(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`);
+    const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})${collection}`;
+    this.#lines[place] = compact(`var ${mark}=luaBytes(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`);
+  }
+
+  /**
+   * Code for the end of an iteration that passes the variables in scope to the collector, and clears the other
+   * registers. A variable that is appended to counts twice, because V8 copies it when it is next read.
+   */
+  #collection(reserve: string): string {
+    const { unit } = this;
+    unit.listedVariables += this.#registers.size + this.#variables.length;
+    if (unit.isResumable || unit.listedVariables > LISTED_VARIABLES_MAX) return '';
+    this.#collects = true;
+    const held = [
+      ...[...this.#variables, ...this.#variables.filter(({ isAppendedTo }) => isAppendedTo)].map((variable) =>
+        this.variable(variable),
+      ),
+      ...Array.from({ length: this.temporaryCount }, (_, index) => `t${index}`),
+    ];
+    const unused = [...this.#registers.difference(new Set(held))].filter((name) => !name.startsWith('p'));
+    return `,G.isDue&&(${unused.join('=')}=undefined,G.collect([${['self', ...held].join()}],${reserve}))`;
   }
 
   /** Evaluates into a temporary, and frees all others from `first` on. */
@@ -132,6 +161,7 @@ export class FunctionCode {
   }
 
   declare(variable: Variable, value: string): void {
+    this.#variables.push(variable);
     if (variable.isCaptured) this.#bytes += CAPTURED_VARIABLE_BYTES;
     else this.#written.add(this.variable(variable));
     this.emit(`${variable.isCaptured ? 'let ' : ''}${this.use(variable)}=${value};`);

@@ -19,7 +19,9 @@ export function closureCode(node: FunctionNode, unit: Unit): string {
   const code = new FunctionCode(unit);
   new StatementCompiler(code).functionBody(node);
   const head = unit.isResumable ? 'resumableClosure(function*' : 'closure(function';
-  return `${head}(args,self){${code.text}},self.environment,${code.frameBytes(node.levels)})`;
+  const upvalues = node.upvalues.map((variable) => code.variable(variable));
+  const captures = `if(args===CAPTURES)return[${upvalues.join()}];`;
+  return `${head}(args,self){${captures}${code.text}},self.environment,${code.frameBytes(node.levels)})`;
 }
 
 class StatementCompiler {
@@ -134,7 +136,11 @@ class StatementCompiler {
   /** Evaluates the table and the key now, and assigns later. */
   #setter(target: Target, line: number): (atom: string) => void {
     const code = this.#code;
-    if ('variable' in target) return (atom) => code.emit(`${code.use(target.variable)}=kept(${atom});`);
+    if ('variable' in target) {
+      const keep = (atom: string): string =>
+        target.kind === 'local' ? `kept(${atom})` : `keptOutside(${atom},self)`;
+      return (atom) => code.emit(`${code.use(target.variable)}=${keep(atom)};`);
+    }
     const isGlobal = target.kind === 'global';
     const table = isGlobal ? 'self.environment' : this.#expressions.value(target.left);
     const key = isGlobal ? code.constant(target.name) : this.#expressions.value(target.key);

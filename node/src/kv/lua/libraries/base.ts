@@ -14,6 +14,7 @@ import {
   allocatedBytes,
   keepAllocated,
   overLimit,
+  pinAllocated,
   spendBytes,
   spendList,
   spendOverhead,
@@ -152,7 +153,7 @@ function functionOrLevel(args: Arguments, fallback?: number): LuaFunction {
 function setfenv(args: Arguments): Results {
   const environment = tableArgument(args, 1);
   const target = functionOrLevel(args);
-  keepAllocated();
+  pinAllocated();
   if (toNumber(args[0]) === 0) {
     currentThread().globals = environment;
     return NO_RESULTS;
@@ -189,7 +190,7 @@ function loadChunk(source: string, chunkName: string): Results {
     throw error;
   } finally {
     // V8 frees compiled code late.
-    keepAllocated();
+    pinAllocated();
   }
 }
 
@@ -230,6 +231,7 @@ function setmetatable(args: Arguments): Results {
   if (metamethod(table, '__metatable') !== undefined) throw hostError('cannot change a protected metatable');
   checkWritable(table);
   table.metatable = metatable;
+  table.noteChange();
   keepAllocated();
   return table;
 }
@@ -262,7 +264,7 @@ function tostring(args: Arguments): Results {
   const known = addresses();
   const address = known.get(value) ?? known.size + 1;
   known.set(value, address);
-  keepAllocated();
+  pinAllocated();
   return `${typeName(value)}: 0x${address.toString(16).padStart(12, '0')}`;
 }
 

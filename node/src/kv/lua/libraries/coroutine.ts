@@ -3,7 +3,7 @@ import { argumentError, type Arguments } from '../arguments.ts';
 import { hostError, LuaError } from '../call-stack.ts';
 import { Coroutine, currentThread, YIELD } from '../coroutines.ts';
 import { toText } from '../numbers.ts';
-import { type Library, LuaFunction } from '../values.ts';
+import { HostClosure, type Library, LuaFunction } from '../values.ts';
 import { succeeded } from './base.ts';
 
 export const COROUTINE: Library = {
@@ -29,7 +29,7 @@ function coroutineArgument([value]: Arguments): Coroutine {
 }
 
 function wrap(coroutine: Coroutine): LuaFunction {
-  return new LuaFunction((args) => {
+  return new HostClosure([coroutine], 0, (args) => {
     const outcome = coroutine.resume(args);
     if (!(outcome instanceof LuaError)) return outcome;
     const message = toText(outcome.value);

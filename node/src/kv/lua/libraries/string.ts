@@ -17,6 +17,7 @@ import {
   firstResult,
   isTruthy,
   type Library,
+  HostClosure,
   LuaFunction,
   LuaTable,
   NO_RESULTS,
@@ -147,11 +148,13 @@ function findPlain(text: string, needle: string, from: number): Results {
 }
 
 function gmatch(args: Arguments): Results {
-  const matcher = new Matcher(stringArgument(args, 0), stringArgument(args, 1), false);
+  const [text, pattern] = [stringArgument(args, 0), stringArgument(args, 1)];
+  const matcher = new Matcher(text, pattern, false);
   spendBytes(ITERATOR_BYTES);
-  spendOverhead(CAPTURE_BYTES * matcher.capturesMax);
+  const capturesBytes = CAPTURE_BYTES * matcher.capturesMax;
+  spendOverhead(capturesBytes);
   let from = 0;
-  return new LuaFunction(() => {
+  return new HostClosure([text, pattern], ITERATOR_BYTES + capturesBytes, () => {
     const end = matcher.search(from);
     if (end === NO_MATCH) return NO_RESULTS;
     from = Math.max(end, matcher.start + 1);

@@ -1,6 +1,6 @@
 /** Builds a string from pieces. Each piece is charged to the budget before it is added. */
 import { checkStringLength, spendBytes, spendScan, spendSteps, spendString } from '../budget.ts';
-import { cut, noteCut } from '../shared-strings.ts';
+import { cut, owned } from '../shared-strings.ts';
 
 const PIECE_STEPS = 4;
 export const SUBSTRING_STEPS = 2;
@@ -27,9 +27,10 @@ export class TextBuilder {
 
   text(): string {
     spendString(0);
+    const text = this.#joined + this.#pieces.join('');
     // Joining may return a single piece as it is, and a piece may be a substring.
-    if (this.#longestPiece === this.length || this.#joined !== '') noteCut(this.#longestPiece);
-    return this.#joined + this.#pieces.join('');
+    if (this.#longestPiece < this.length && this.#joined === '') return text;
+    return owned(text);
   }
 }
 
