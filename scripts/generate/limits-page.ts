@@ -29,8 +29,8 @@ const WORK_AND_MEMORY: readonly Row[] = [
   ],
   [
     'memory (see below)',
-    'the [memory budget](../operate/memory.md#the-budget)',
-    'about 32 MiB for a 256Mi replica, 200 MiB for a 2Gi replica, and at most 1 GiB',
+    '[what is free](memory.md#the-account)',
+    'with 512Mi, 200 MiB beside little data, and about 50 MiB beside a full store',
   ],
 ];
 

@@ -10,7 +10,8 @@ import { rmSync } from 'node:fs';
 import { after, test, type TestContext } from 'node:test';
 import { reasonToSkip } from './testing/cgroup.ts';
 import { GROWTH_CASES } from './testing/growth-cases.ts';
-import { buildProgram, LimitedCluster } from './testing/limited-cluster.ts';
+import { FILLINGS, fillsAllShares } from './testing/all-shares.ts';
+import { buildProgram, type Choices, LimitedCluster } from './testing/limited-cluster.ts';
 import { Trial } from './testing/trial.ts';
 import { agreesOn, followsResizes } from './testing/resizes.ts';
 
@@ -34,17 +35,17 @@ after(cleanUp);
 for (const signal of ['SIGINT', 'SIGTERM'] as const)
   process.on(signal, () => void cleanUp().finally(() => process.exit(1)));
 
-async function startCluster(
-  t: TestContext,
-  limitMib: number,
-  reservedBytes?: number,
-): Promise<LimitedCluster> {
+async function startCluster(t: TestContext, limitMib: number, choices?: Choices): Promise<LimitedCluster> {
   program ??= buildProgram();
   const cluster = new LimitedCluster();
   running = cluster;
   t.after(() => cluster.end());
-  await cluster.start(program, limitMib * MIB, { reservedBytes });
+  await cluster.start(program, limitMib * MIB, choices);
   return cluster;
+}
+
+function peaksOf({ replicas }: LimitedCluster): string {
+  return `peaks of ${replicas.map(({ peakBytes }) => Math.round(peakBytes / MIB)).join(', ')} MiB`;
 }
 
 for (const [name, run] of Object.entries(limits.includes(256) ? GROWTH_CASES : {})) {
@@ -52,14 +53,20 @@ for (const [name, run] of Object.entries(limits.includes(256) ? GROWTH_CASES : {
     const cluster = await startCluster(t, 256);
     // A kill explains any other failure.
     await run(cluster).finally(() => cluster.assertAlive());
-    t.diagnostic(
-      `peaks of ${cluster.replicas.map(({ peakBytes }) => Math.round(peakBytes / MIB)).join(', ')} MiB`,
-    );
+    t.diagnostic(peaksOf(cluster));
   });
 }
 
+for (const limit of limits.filter((each) => each <= 512))
+  for (const [name, filling] of Object.entries(FILLINGS))
+    test(`at ${limit} MiB, all shares fit at once beside ${name}`, { skip }, async (t) => {
+      const cluster = await startCluster(t, limit, { volumeBytes: 10_240 * MIB });
+      await fillsAllShares(cluster, filling).finally(() => cluster.assertAlive());
+      t.diagnostic(peaksOf(cluster));
+    });
+
 test('the budget ignores a reservation and follows a resized limit', { skip }, async (t) => {
-  const cluster = await startCluster(t, 512, 128 * MIB);
+  const cluster = await startCluster(t, 512, { reservedBytes: 128 * MIB });
   await followsResizes(cluster).finally(() => cluster.assertAlive());
 });
 
@@ -78,9 +85,8 @@ for (const limit of limits) {
     const cluster = await startCluster(t, limit);
     const startMs = performance.now();
     const report = (text: string): void => {
-      const peaks = cluster.replicas.map(({ peakBytes }) => Math.round(peakBytes / MIB)).join(', ');
       const seconds = Math.round((performance.now() - startMs) / 1000);
-      console.log(`${limit} MiB, after ${seconds} s, with peaks of ${peaks} MiB: ${text}`);
+      console.log(`${limit} MiB, after ${seconds} s, with ${peaksOf(cluster)}: ${text}`);
     };
     const trial = new Trial(cluster, report);
     try {

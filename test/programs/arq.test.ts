@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { folderOf, installAll, pythonFor } from './testing/languages.ts';
 
@@ -14,7 +14,7 @@ test(
   `arq enqueues all of ${JOBS} jobs beside a client that creates and deletes many keys`,
   { skip },
   async (t) => {
-    const cluster = await RealCluster.start(t);
+    const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
     const port = cluster.address(await cluster.leader()).redisPort;
     const cache = await RespConnection.open(port);
     t.after(() => cache.close());

@@ -11,6 +11,7 @@ import { eventually } from '../../node/lib/testing/eventually.ts';
 import { THOROUGH } from '../../node/lib/testing/thorough.ts';
 import { poll } from '../testing/poll.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { ApplicationProcess } from './testing/application-process.ts';
 import {
@@ -146,7 +147,7 @@ const without = (program: string): string | false =>
 const skipped = await installAll(CLIENTS.map(({ language }) => language));
 
 test('cluster clients see no error during a split, and each write takes effect once', async (t) => {
-  const cluster = await ShardedCluster.start(t, { shards: 1, replicas: REPLICAS });
+  const cluster = await ShardedCluster.start(t, { ...LIMITED_REPLICAS, shards: 1, replicas: REPLICAS });
   const { clusterPort } = cluster.address(0);
   const writers = new Map<string, Writer>();
   for (const client of CLIENTS.filter(({ language }) => skipped.get(language) === undefined)) {

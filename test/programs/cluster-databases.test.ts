@@ -1,13 +1,14 @@
 /** A cluster client uses a database other than 0, as it can with Valkey 9. */
 import { test } from 'node:test';
 import { runIn } from '../testing/installation.ts';
+import { LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { folderOf, installAll, PYTHON } from './testing/languages.ts';
 
 const skip = (await installAll(['python'])).get('python') ?? false;
 
 test('valkey-glide works in several databases, with and without shards', { skip }, async (t) => {
-  const cluster = await ShardedCluster.start(t, { shards: 0, replicas: 3 });
+  const cluster = await ShardedCluster.start(t, { ...LIMITED_REPLICAS, shards: 0, replicas: 3 });
   const runAt = async (shard: number): Promise<void> => {
     await runIn(
       folderOf('python'),

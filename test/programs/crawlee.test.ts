@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 import { folderOf, installAll, pythonFor } from './testing/languages.ts';
 
@@ -11,7 +11,7 @@ const PAGES = 200;
 const skip = (await installAll(['crawlee'])).get('crawlee') ?? false;
 
 test(`Crawlee visits each of ${PAGES} linked pages once`, { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const port = cluster.address(((await cluster.leader()) + 1) % cluster.indexes.length).redisPort;
   const { stdout } = await promisify(execFile)(pythonFor('crawlee'), ['crawler_app.py', String(PAGES)], {
     cwd: folderOf('crawlee'),

@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { THOROUGH } from '../../node/lib/testing/thorough.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { AT_MOST_ONCE_COUNTER, missing } from './testing/guarantees.ts';
 import { installAll } from './testing/languages.ts';
@@ -115,7 +115,7 @@ function checkRepetitions({ done, output }: ProgramRun): string {
 }
 
 test('programs with default settings behind a gateway', { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const site = new Site(t, cluster, await RealGateway.start(cluster, { t }));
   await site.works();
 

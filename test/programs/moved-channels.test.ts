@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { poll } from '../testing/poll.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
+import { LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { ApplicationProcess } from './testing/application-process.ts';
 import { type CommandLine, folderOf, installAll, type Language, PYTHON } from './testing/languages.ts';
@@ -35,7 +36,7 @@ async function untilHeard(
 }
 
 test('subscribers have both the channel that stays and the one that moves after a split', async (t) => {
-  const cluster = await ShardedCluster.start(t, { shards: 1, replicas: 3 });
+  const cluster = await ShardedCluster.start(t, { ...LIMITED_REPLICAS, shards: 1, replicas: 3 });
   const outputs = new Map<string, { readonly lines: Set<string>; readonly program: ApplicationProcess }>();
   for (const [name, language, application] of SUBSCRIBERS) {
     if (skipped.get(language) !== undefined) continue;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
 import { askOnce } from '../testing/resp-connection.ts';
 import { ApplicationProcess } from './testing/application-process.ts';
@@ -89,7 +89,7 @@ for (const route of ['directly', 'through a gateway']) {
   const isDirect = route === 'directly';
 
   test(`workers that connect ${route} lose and repeat nothing in ${OUTAGES} outages`, { skip }, async (t) => {
-    const cluster = await RealCluster.start(t);
+    const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
     const gateway = isDirect ? undefined : await RealGateway.start(cluster, { t, args: FOLLOW_LEADER });
     const first = await cluster.leader();
     const workers = new Workers(t, gateway?.port ?? cluster.address(first).redisPort);
@@ -115,7 +115,7 @@ for (const route of ['directly', 'through a gateway']) {
       `workers that connect ${route} outlast ${KILLS} kills with the setting ${setting}`,
       { skip },
       async (t) => {
-        const cluster = await RealCluster.start(t);
+        const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
         const [victim, witness] = [0, 1];
         const { redisPort } = cluster.address(witness);
         if (setting === 'drop')

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { BROADCAST } from './testing/guarantees.ts';
 import { installAll } from './testing/languages.ts';
 import { PROGRAMS } from './testing/program-list.ts';
@@ -46,7 +46,7 @@ async function leaderToKill(cluster: RealCluster): Promise<number> {
 }
 
 test('programs for Redis, while the leader is killed', { concurrency: true }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   let ready = cluster.indexes;
   let isRush = false;
   const runs = new Map<string, ProgramRun>();

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { call, connectTo } from '../testing/redis-contents.ts';
 import { folderOf, installAll, JAVA_LIBRARIES, LETTUCE_6_LIBRARIES } from './testing/languages.ts';
 
@@ -15,7 +15,7 @@ for (const [name, libraries] of [
   ['Lettuce 7', JAVA_LIBRARIES],
 ] as const) {
   test(`${name} with ReadFrom.REPLICA reads its own writes from other replicas`, { skip }, async (t) => {
-    const cluster = await RealCluster.start(t);
+    const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
     const port = cluster.address(0).redisPort;
     const master = await connectTo(t, port);
     await call(master, 'CLIENT', 'SETINFO', 'LIB-NAME', 'Lettuce');

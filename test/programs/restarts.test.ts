@@ -7,7 +7,7 @@ import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { startRedisProgram } from '../../node/src/servers/resp/testing/redis-server.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { installAll } from './testing/languages.ts';
@@ -83,7 +83,7 @@ function kindOf(error: string): string {
 }
 
 test(`job queues with default settings, through ${ROLLS} rolling restarts`, { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   let ready = cluster.indexes;
   const queues = await Queues.start(t, () => ready.map((index) => cluster.address(index).redisPort));
   for (let roll = 0; roll < ROLLS; roll += 1) {
@@ -153,7 +153,7 @@ test(`job queues with default settings, through ${ROLLS} rolling restarts`, { sk
 });
 
 test('a busy worker of RQ survives a short loss of the quorum', { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const rq = DEFAULT_QUEUES.find(({ name }) => name === 'RQ') ?? assert.fail('RQ is listed');
   const run = new ProgramRun(rq, cluster.address(0).redisPort, () => true);
   t.after(() => run.stop());
@@ -195,7 +195,7 @@ async function disconnectCelery(
 }
 
 test('Celery loses no job if it learns late that a replica has ended a connection', { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const ports = cluster.addresses.map(({ redisPort }) => redisPort);
   await disconnectCelery(t, ports, async (index) => {
     const url = `http://127.0.0.1:${cluster.address(index).adminPort}/v1/clients/disconnect`;
@@ -205,7 +205,7 @@ test('Celery loses no job if it learns late that a replica has ended a connectio
 });
 
 test('Celery loses no job if it learns late that a gateway has ended a connection', { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const gateways = await Promise.all([0, 1, 2].map(() => RealGateway.start(cluster, { t })));
   const ports = gateways.map(({ port }) => port);
   await disconnectCelery(t, ports, async (index) => {

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { eventually } from '../../node/lib/testing/eventually.ts';
 import { RealOperator } from '../testing/operator.ts';
 import { paxosctlAt, succeeded } from '../testing/paxosctl.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { FOLLOW_LEADER, RealGateway } from '../testing/real-gateway.ts';
 import { JudgingApplication } from './testing/judging-application.ts';
 import { installAll } from './testing/languages.ts';
@@ -18,7 +18,7 @@ const CHECK_ALL_HISTORIES = -1;
 const skip = (await installAll(['search-python'])).get('search-python') ?? false;
 
 test(`twenty LangGraph threads with interrupts lose nothing in ${KILLS} kills`, { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const gateway = await RealGateway.start(cluster, { t, args: FOLLOW_LEADER });
   const operator = new RealOperator(cluster);
   const threads = new JudgingApplication(t, inPython('langgraph_threads.py'), gateway.port);

@@ -5,6 +5,7 @@ import { REPLICA_PROGRAM } from '../../node/local/supervisor.ts';
 import { execute } from '../testing/keys-of-all-types.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { programsOf, releaseNamed, sourcesMissing } from '../testing/releases.ts';
+import { LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { MixedCluster } from '../upgrade/testing/mixed-cluster.ts';
 import { JudgingApplication } from './testing/judging-application.ts';
@@ -58,7 +59,7 @@ test("the Valkey store of LangGraph and Redis OM's hashes survive an upgrade", {
   });
 
   await t.test('they behave the same in a sharded database', async (each) => {
-    const shards = await ShardedCluster.start(each);
+    const shards = await ShardedCluster.start(each, LIMITED_REPLICAS);
     const { port } = await RealGateway.start(shards.shard(0).cluster, { t: each });
     assert.deepEqual(JSON.parse(await new JudgingApplication(each, PROGRAMS, port).ask(0)), before);
   });

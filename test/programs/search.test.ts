@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { execute } from '../testing/keys-of-all-types.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { folderOf, installAll } from './testing/languages.ts';
 import { SEARCH_PROGRAMS } from './testing/search-programs.ts';
@@ -19,7 +19,7 @@ assert(programs.length > 0, `PAXOSKV_TEST_PROGRAMS: no program's name matches ${
 const skipped = await installAll(programs.map(([, { language }]) => language));
 
 test('programs that need JSON and search', async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const ports = {
     directly: await startService(t, () => cluster.addresses.map(({ redisPort }) => redisPort)),
     'through a gateway': (await RealGateway.start(cluster, { t })).port,

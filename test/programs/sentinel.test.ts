@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { test } from 'node:test';
 import { poll } from '../testing/poll.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { namedBy } from '../testing/sentinel.ts';
 import { installAll } from './testing/languages.ts';
 import { REDISSON, SENTINEL_CLIENTS, SentinelWriter } from './testing/sentinel-writer.ts';
@@ -21,7 +21,7 @@ async function namedReplica(cluster: RealCluster): Promise<number> {
 }
 
 test('clients lose no acknowledged write when the named replica is killed', async (t) => {
-  const cluster = await RealCluster.start(t, 3, { sentinel });
+  const cluster = await RealCluster.start(t, 3, { ...LIMITED_REPLICAS, sentinel });
   await namedReplica(cluster);
   const ports = cluster.indexes.map((index) => cluster.sentinelPort(index));
   const writers = new Map<string, SentinelWriter>();
@@ -54,10 +54,11 @@ test('Redisson needs only one address of a Service or load balancer', { skip: wi
     `--sentinel-addresses=127.0.0.1:${port},127.0.0.1:${secondPort}`,
   ];
   const cluster: RealCluster = await RealCluster.start(t, 3, {
+    ...LIMITED_REPLICAS,
     sentinel,
     loadBalancer: '127.0.0.1',
     program: path.join(import.meta.dirname, 'testing/replica-with-options.ts'),
-    environment: { REPLICA_OPTIONS: options.join(' ') },
+    environment: { ...LIMITED_REPLICAS.environment, REPLICA_OPTIONS: options.join(' ') },
   });
   const writer = new SentinelWriter(t, REDISSON, [port]);
   await writer.progress();

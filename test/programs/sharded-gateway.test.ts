@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { RealCluster } from '../testing/real-cluster.ts';
+import { LIMITED_REPLICAS, type RealCluster } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { ShardedCluster } from '../testing/sharded-cluster.ts';
 import { askOnce } from '../testing/topology.ts';
@@ -69,6 +69,7 @@ async function crashLeader(cluster: RealCluster): Promise<void> {
 
 test('programs behind a gateway, through a split and kills of leaders', async (t) => {
   const cluster = await ShardedCluster.start(t, {
+    ...LIMITED_REPLICAS,
     shards: IS_SHARDED ? 1 : 0,
     replicas: 3,
     spawnsSeed: true,

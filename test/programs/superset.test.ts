@@ -10,7 +10,7 @@ import { test, type TestContext } from 'node:test';
 import { Redis } from 'ioredis';
 import { startRedis } from '../../node/src/servers/resp/testing/redis-server.ts';
 import { eventually } from '../../node/lib/testing/eventually.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { IS_ON_REDIS } from '../testing/servers-at-scale.ts';
 import { startService } from './testing/service.ts';
 import { installSuperset, Superset, SUPERSET_MS_MAX } from './testing/superset.ts';
@@ -74,7 +74,7 @@ function connect(t: TestContext, port: number, db: number): Redis {
 }
 
 test('Apache Superset', async (t) => {
-  const cluster = IS_ON_REDIS ? undefined : await RealCluster.start(t);
+  const cluster = IS_ON_REDIS ? undefined : await RealCluster.start(t, 3, LIMITED_REPLICAS);
   let ready = cluster?.addresses.map(({ redisPort }) => redisPort) ?? [await startRedis(t)];
   const port = await startService(t, () => ready);
   const superset = await Superset.start(t, port);

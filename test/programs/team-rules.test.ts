@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { test } from 'node:test';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { RespConnection } from '../testing/resp-connection.ts';
 import { missing } from './testing/guarantees.ts';
 import { installAll } from './testing/languages.ts';
@@ -34,7 +34,7 @@ const uninstalled = await installAll(DEFAULT_QUEUES.map(({ language }) => langua
 const skip = [...uninstalled.values()].find((reason) => reason !== undefined) ?? false;
 
 test('the recommended rules deny nothing to job queues, and protect other teams', { skip }, async (t) => {
-  const cluster = await RealCluster.start(t);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const { redisPort } = cluster.address(await cluster.leader());
   const [admin, team] = [await RespConnection.open(redisPort), await RespConnection.open(redisPort)];
   t.after(() => [admin, team].map((connection) => connection.close()));

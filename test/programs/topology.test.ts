@@ -1,7 +1,7 @@
 /** Programs that check the roles of the servers that they find. */
 import { test } from 'node:test';
 import { runIn } from '../testing/installation.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { askOnce, singleMaster } from '../testing/topology.ts';
 import { folderOf, installAll, JAVA_LIBRARIES, PYTHON } from './testing/languages.ts';
 import { assertNchanDelivers, withoutNchan } from './testing/nchan.ts';
@@ -10,7 +10,7 @@ import { startService } from './testing/service.ts';
 const skipped = await installAll(['python', 'java']);
 
 test('programs accept the topology', async (suite) => {
-  const cluster = await RealCluster.start(suite);
+  const cluster = await RealCluster.start(suite, 3, LIMITED_REPLICAS);
   const ports = cluster.addresses.map(({ redisPort }) => redisPort);
   const balancer = await startService(suite, () => ports);
   const nchan = (how: string, given: readonly number[]): Promise<void> =>

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { jsonOf, paxosctlAt } from '../testing/paxosctl.ts';
 import { poll } from '../testing/poll.ts';
-import { RealCluster } from '../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../testing/real-cluster.ts';
 import { RealGateway } from '../testing/real-gateway.ts';
 import { askOnce } from '../testing/topology.ts';
 import { inJava, JudgingApplication } from './testing/judging-application.ts';
@@ -39,7 +39,7 @@ async function crossSlotRequests(cluster: RealCluster): Promise<number> {
 }
 
 test('programs in a cluster without shards', async (suite) => {
-  const cluster = await RealCluster.start(suite);
+  const cluster = await RealCluster.start(suite, 3, LIMITED_REPLICAS);
   const { port } = await RealGateway.start(cluster, { t: suite });
 
   for (const { how, options, holdMs } of HOLDS) {

@@ -88,6 +88,12 @@ export interface ClusterChoices {
 /** Replicas with the smallest memory budget: 16 MiB for a request, and 65,536 commands in a transaction. */
 export const SMALL_REPLICAS: ClusterChoices = { environment: { NODE_OPTIONS: '--max-old-space-size=128' } };
 
+/** Replicas as in a small cluster on Kubernetes. */
+export const LIMITED_REPLICAS = {
+  memoryLimit: '512MiB',
+  environment: { PAXOSKV_VOLUME_SIZE: '10GiB' },
+} as const satisfies ClusterChoices;
+
 /** The replica as separate modules, for tests that patch its classes. Other tests run the bundle. */
 export const REPLICA_SOURCE = path.join(import.meta.dirname, '../../node/src/main.ts');
 

@@ -11,11 +11,12 @@ test('a 256Mi pod holds 32 MiB of data, and from 1Gi on 60 % of the limit is for
     assert.ok(budgetOf(limit).dataBytes >= 0.6 * limit * MIB, `${limit} MiB`);
 });
 
-test('from 256Mi on, all shares together leave 100 MiB for the runtime', () => {
-  for (let limit = 256; limit < 1024 * 1024; limit = Math.ceil(limit * 1.07)) {
+test('from 256Mi on, all shares together leave 108 MiB for the runtime, and hold 300 connections', () => {
+  for (let limit = 256; limit < 1024 * 1024; limit = Math.ceil(limit * 1.001)) {
     const { limitBytes, logBytes, ...others } = budgetOf(limit);
     const sum = 4 * logBytes + Object.values(others).reduce((a, b) => a + b);
-    assert.ok(sum + 100 * MIB <= limitBytes, `${limit} MiB`);
+    assert.ok(sum + 108 * MIB <= limitBytes, `${limit} MiB`);
+    assert.ok(others.connectionsBytes >= 300 * 8192, `${limit} MiB`);
   }
 });
 

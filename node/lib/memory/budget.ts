@@ -45,7 +45,7 @@ export interface MemoryLimits {
 }
 
 /** Node.js with its young generation, the code and the threads of a replica without data, and the kernel's part. */
-export const RUNTIME_BYTES = 108 * MIB;
+const RUNTIME_BYTES = 108 * MIB;
 /** The measured memory of an idle or blocked connection, without its socket buffers. */
 export const CONNECTION_BYTES = 8 * 1024;
 /** The number of queues that each take `logBytes`. */

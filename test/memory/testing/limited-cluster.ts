@@ -36,7 +36,7 @@ export interface LimitedReplica {
   peakBytes: number;
 }
 
-interface Choices {
+export interface Choices {
   readonly reservedBytes?: number | undefined;
   /** By default, the data must fit in memory. */
   readonly volumeBytes?: number;

@@ -10,6 +10,7 @@ require (
 	github.com/redis/go-redis/v9 v9.24.1
 	github.com/redis/rueidis v1.0.80
 	github.com/valkey-io/valkey-go v1.0.81
+	golang.org/x/sync v0.24.0
 )
 
 require (

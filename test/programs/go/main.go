@@ -30,6 +30,12 @@ func done(number []byte) {
 }
 
 func main() {
+	if os.Args[1] == "DeleteAllPendingTasks" {
+		if err := deleteAllPendingTasks(os.Args[2]); err != nil {
+			log.Fatal(err)
+		}
+		return
+	}
 	serve, err := applications[os.Args[1]]()
 	if err != nil {
 		log.Fatal(err)

@@ -1,5 +1,5 @@
 /** What programs do at production sizes. Each application checks its own results. */
-import { type CommandLine, JAVA_LIBRARIES, type Language, PYTHON } from './languages.ts';
+import { type CommandLine, GO_APPLICATIONS, JAVA_LIBRARIES, type Language, PYTHON } from './languages.ts';
 
 export interface ScaleCase {
   readonly program: string;
@@ -19,6 +19,17 @@ const BULLMQ: Application = {
   language: 'node',
   application: [process.execPath, 'bullmq-at-scale.mjs'],
 };
+const BULL: Application = {
+  program: 'Bull',
+  language: 'node',
+  application: [process.execPath, 'bull-at-scale.mjs'],
+};
+const ASYNQ: Application = { program: 'asynq', language: 'go', application: [GO_APPLICATIONS] };
+const DJANGO_REDIS: Application = {
+  program: 'django-redis',
+  language: 'python',
+  application: [PYTHON, 'django_redis_at_scale.py'],
+};
 const RQ: Application = { program: 'RQ', language: 'python', application: [PYTHON, 'rq_at_scale.py'] };
 const CACHEOPS: Application = {
   program: 'django-cacheops',
@@ -32,13 +43,16 @@ const REDISSON: Application = {
 };
 
 export const SCALE_CASES: readonly ScaleCase[] = [
-  { ...BULLMQ, name: 'drain', size: 100_000, quickSize: 15_000 },
-  { ...BULLMQ, name: 'obliterate', size: 100_000 },
-  { ...BULLMQ, name: 'clean', size: 100_000 },
-  { ...BULLMQ, name: 'removeOnComplete', size: 100_000 },
+  { ...BULLMQ, name: 'drain', size: 120_000, quickSize: 15_000 },
+  { ...BULLMQ, name: 'obliterate', size: 120_000 },
+  { ...BULLMQ, name: 'clean', size: 120_000 },
+  { ...BULLMQ, name: 'removeOnComplete', size: 120_000 },
   { ...BULLMQ, name: 'flow', size: 5_000 },
   { ...BULLMQ, name: 'getWorkers', size: 300, quickSize: 12 },
   { ...BULLMQ, name: 'full store', size: 500, quickSize: 52 },
+  { ...BULL, name: 'clean', size: 120_000 },
+  { ...ASYNQ, name: 'DeleteAllPendingTasks', size: 120_000 },
+  { ...DJANGO_REDIS, name: 'delete_pattern', size: 250_000 },
   { ...RQ, name: 'enqueue_many', size: 50_000, quickSize: 12_000 },
   { ...CACHEOPS, name: 'save', size: 20_000 },
   { ...REDISSON, name: 'RBloomFilter', size: 1_000_000, quickSize: 5_000 },

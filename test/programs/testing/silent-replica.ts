@@ -10,7 +10,7 @@ import path from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../../node/lib/testing/eventually.ts';
-import { RealCluster } from '../../testing/real-cluster.ts';
+import { RealCluster, LIMITED_REPLICAS } from '../../testing/real-cluster.ts';
 import { ApplicationProcess } from './application-process.ts';
 import { folderOf } from './languages.ts';
 import {
@@ -62,7 +62,7 @@ async function startWriter(t: TestContext, { name, language, command }: ExampleP
 test('clients leave a replica that has died silently', async (t) => {
   const directory = mkdtempSync(path.join(tmpdir(), 'paxoskv-timeouts-'));
   t.after(() => rmSync(directory, { recursive: true }));
-  const cluster = await RealCluster.start(t, 3);
+  const cluster = await RealCluster.start(t, 3, LIMITED_REPLICAS);
   const leader = await cluster.leader();
   const { redisPort } = cluster.address(leader);
   routeServiceTo(redisPort);

@@ -263,6 +263,7 @@ function memoryFields(
     used_memory_scripts_eval: scriptBytes,
     used_memory_functions: libraryBytes,
     script_memory_budget: status.scriptMemory.budgetBytes,
+    script_memory_available: server.replica.limitInputs().requestBytes,
     script_memory_affordable: status.scriptMemory.affordableBytes,
     // No Lua state outlives a script.
     used_memory_lua: 0,
