@@ -46,8 +46,9 @@ export interface MemoryLimits {
 
 /** Node.js with its young generation, the code and the threads of a replica without data, and the kernel's part. */
 const RUNTIME_BYTES = 108 * MIB;
-/** The measured memory of an idle or blocked connection, without its socket buffers. */
+/** The measured memory of an idle or blocked connection, and what the kernel needs for a socket without buffers. */
 export const CONNECTION_BYTES = 8 * 1024;
+export const SOCKET_BYTES = 4 * 1024;
 /** The number of queues that each take `logBytes`. */
 const LOG_QUEUES = 4;
 /** The launchers give the heap this share of the memory. */

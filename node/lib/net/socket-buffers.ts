@@ -78,6 +78,10 @@ export class SocketBuffers {
     return this.#held.send + this.#held.receive;
   }
 
+  get count(): number {
+    return this.#sockets.size;
+  }
+
   /** The number of closed connections that still have a descriptor. */
   get closingCount(): number {
     return this.#lingering.size;

@@ -18,7 +18,7 @@ const HIGH_COMMANDS = 1.25;
 const CRITICAL_COMMANDS = 0.5;
 /** Values make this much more room than is needed, so that they do not have to do so again at once. */
 const HEADROOM_COMMANDS = 0.25;
-/** A command that builds its reply in parts announces each one. Only an increase by this much is examined. */
+/** A request announces its memory as it grows. Only an increase by more than this is examined. */
 const EXPECTED_STEP_BYTES = 4 * MIB;
 /** Garbage may take this share of the memory that was free after the last collection. */
 const GARBAGE_SHARE = 1 / 6;
@@ -41,7 +41,7 @@ export type PressureLevel = 'normal' | 'high' | 'critical';
 
 export interface MemoryGuardOptions {
   readonly memory: Pick<ProcessMemory, 'residentBytes' | 'collect' | 'beginCollection'> & ExternalMemory;
-  /** The kernel's buffers for the sockets of clients. They count as resident memory. */
+  /** The kernel's memory for the sockets of clients. It counts as resident memory. */
   readonly socketBytes?: () => number;
   readonly nowMs: () => number;
   readonly onChange: (level: PressureLevel, residentBytes: number) => void;
@@ -57,7 +57,9 @@ export class MemoryGuard implements MemoryPressure, RequestGuard {
   #highBytes = 0;
   #criticalBytes = 0;
   #headroomBytes = 0;
+  /** What the current request has announced, and the resident memory without it. */
   #expectedBytes = 0;
+  #requestBaseBytes = Infinity;
   #level: PressureLevel = 'normal';
   #processBytes = 0;
   /** The lowest resident memory since the last collection. Anything above it may be garbage. */
@@ -98,6 +100,28 @@ export class MemoryGuard implements MemoryPressure, RequestGuard {
 
   /** Measures the memory, unless it has just been measured. Call this between any two pieces of work. */
   readonly review = (): void => {
+    this.#expectedBytes = 0;
+    this.#requestBaseBytes = Infinity;
+    this.#review();
+  };
+
+  /**
+   * Makes room for a request that will hold `bytes` in all. V8 builds some strings only when they are read, so
+   * what the request has announced earlier may not be resident yet either.
+   */
+  readonly expect = (bytes: number): void => {
+    this.#review();
+    const addedBytes = bytes - this.#expectedBytes;
+    if (addedBytes <= EXPECTED_STEP_BYTES) return;
+    this.#expectedBytes = bytes;
+    const residentBytes = this.#measure();
+    this.#requestBaseBytes = Math.min(this.#requestBaseBytes, residentBytes);
+    const pendingBytes = Math.max(addedBytes, this.#requestBaseBytes + bytes - residentBytes);
+    if (residentBytes + pendingBytes <= this.#criticalBytes) return;
+    this.#requestBaseBytes -= residentBytes - this.#makeRoom(this.#criticalBytes, pendingBytes);
+  };
+
+  #review(): void {
     const { nowMs, memory } = this.#options;
     if (nowMs() < this.#nextMeasurementMs) return;
     if (!this.isLoading) this.#garbage.review(nowMs());
@@ -111,7 +135,6 @@ export class MemoryGuard implements MemoryPressure, RequestGuard {
     else if (bytes - this.#lowestBytes > this.#garbageBytesMax()) this.#beginCollection();
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
     this.#nextMeasurementMs = nowMs() + this.#intervalMs(bytes);
-    this.#expectedBytes = 0;
     const spareBytes = this.#highBytes - this.#headroomBytes - bytes;
     if (spareBytes > 0) this.caches?.allowValues(spareBytes);
     if (bytes <= this.#criticalBytes) this.#criticalFromMs = undefined;
@@ -121,25 +144,18 @@ export class MemoryGuard implements MemoryPressure, RequestGuard {
     if (level === this.#level) return;
     this.#level = level;
     this.#options.onChange(level, bytes);
-  };
+  }
 
-  /** Makes room for memory that will be allocated before the next review. */
-  readonly expect = (bytes: number): void => {
-    if (bytes <= this.#expectedBytes + EXPECTED_STEP_BYTES) return;
-    this.#expectedBytes = bytes;
-    if (this.#measure() + bytes > this.#criticalBytes) this.#makeRoom(this.#criticalBytes, bytes);
-  };
-
-  /** Frees memory until `expectedBytes` more fit below `bytesMax`. Returns the resident memory afterwards. */
-  #makeRoom(bytesMax: number, expectedBytes: number): number {
+  /** Frees memory until `pendingBytes` more fit below `bytesMax`. Returns the resident memory afterwards. */
+  #makeRoom(bytesMax: number, pendingBytes: number): number {
     const bytes = this.#collect();
     const { caches } = this;
-    if (caches === undefined || bytes + expectedBytes <= bytesMax) return bytes;
-    const freedBytes = caches.moveValues(bytes + expectedBytes - bytesMax + this.#headroomBytes);
-    if (freedBytes === 0 && bytes + expectedBytes <= this.#criticalBytes) return bytes;
+    if (caches === undefined || bytes + pendingBytes <= bytesMax) return bytes;
+    const freedBytes = caches.moveValues(bytes + pendingBytes - bytesMax + this.#headroomBytes);
+    if (freedBytes === 0 && bytes <= this.#criticalBytes) return bytes;
     // V8 is still freeing the buffers of this collection, but has finished with those of the previous one.
     const leftBytes = Math.min(this.#collect(), bytes - freedBytes);
-    if (leftBytes + expectedBytes > this.#criticalBytes) caches.dropOthers();
+    if (leftBytes > this.#criticalBytes) caches.dropOthers();
     return leftBytes;
   }
 

@@ -23,7 +23,9 @@ export interface Caches {
 /** What the requests of a replica need from the guard. No timer runs during a request. */
 export interface RequestGuard {
   caches: Caches | undefined;
+  /** A request has ended. */
   readonly review: () => void;
+  /** A request will hold this much in all. */
   readonly expect: (bytes: number) => void;
 }
 

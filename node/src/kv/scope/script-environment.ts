@@ -14,9 +14,9 @@ export interface ScriptHost {
   readonly onFootprint?: FootprintListener;
   /** A script or a transaction of the log has done this much work, which a replay would repeat. */
   readonly onWork?: (units: number) => void;
-  /** A command is about to build something of this size. */
+  /** The current request is about to hold this much memory. */
   readonly onExpected?: ((bytes: number) => void) | undefined;
-  /** A script that only reads has grown, or any script has finished or has been compiled. */
+  /** A script has finished or has been compiled, and no longer needs this much memory. */
   readonly onGarbage?: ((bytes: number) => void) | undefined;
 }
 

@@ -111,7 +111,7 @@ export function withinBudget<Result extends Reply | object>(
     bytes,
     footprintBytes: footprintBytesMax(store),
     stepsWithoutOverhead: allowed.stepsWithoutOverhead,
-    onFootprint: isReading ? host.onGarbage : host.onFootprint,
+    onFootprint: isReading ? host.onExpected : host.onFootprint,
     reclaimsGarbage: allowed.reclaimsGarbage,
     collectsGarbage: store.account.isKept,
     seed: Math.floor(random * 2 ** 31),

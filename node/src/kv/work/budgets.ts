@@ -55,7 +55,10 @@ export function freeBytes({ atomicUnit }: Keyspace): number {
 /** Returns an error if the command may not build something of this size. */
 export function refuseMemory(keyspace: Keyspace, bytes: number): ErrorReply | undefined {
   if (bytes <= UNCHECKED_BYTES_MAX) return undefined;
-  if (keyspace.rules.fitsMemoryBudget(keyspace, bytes)) return void keyspace.atomicUnit.expectBytes(bytes);
+  if (keyspace.rules.fitsMemoryBudget(keyspace, bytes)) {
+    keyspace.atomicUnit.expectBytes(bytes);
+    return undefined;
+  }
   return limitError(
     `ERR too many elements: the command exceeds the memory budget of ${keyspace.atomicUnit.requestBytesMax} bytes; use several commands, or give the replicas more memory`,
   );

@@ -30,7 +30,10 @@ export function refuseBuilt(
 
 export function refuseLargeReply(keyspace: Keyspace, bytes: number): ErrorReply | undefined {
   const builtBytes = keyspace.atomicUnit.replyCopies * bytes;
-  if (builtBytes <= freeBytes(keyspace)) return void keyspace.atomicUnit.expectBytes(builtBytes);
+  if (builtBytes <= freeBytes(keyspace)) {
+    keyspace.atomicUnit.expectBytes(builtBytes);
+    return undefined;
+  }
   return limitError(
     `ERR the reply is too large for the memory budget of ${keyspace.atomicUnit.requestBytesMax} bytes, request it in parts`,
   );

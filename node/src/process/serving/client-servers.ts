@@ -1,4 +1,5 @@
 /** Builds the servers of the Sentinel, Redis, cluster and HTTP ports. */
+import { CONNECTION_BYTES, SOCKET_BYTES } from '../../../lib/memory/budget.ts';
 import type { ConnectionLimiter } from '../../../lib/net/connection-limits.ts';
 import { REAL_LOOP } from '../../flow/event-loop.ts';
 import { ClientMemory } from '../../flow/memory/client-memory.ts';
@@ -101,9 +102,18 @@ export function makeClientServers(
     listenPort: listenPorts.redisPort,
   });
   const clusterServer = new RespServer({ ...redis, mode: 'cluster', listenPort: listenPorts.clusterPort });
-  replica.clientReserve.countConnections = () => limiter.open + redisServer.streamCount;
-  limiter.hasMemory = replica.clientReserve.admitsConnection;
+  chargeConnections(replica, limiter, redisServer);
   return [...(sentinelServer === undefined ? [] : [sentinelServer]), redisServer, clusterServer, httpServer];
+}
+
+function chargeConnections(
+  { clientReserve }: AssembledReplica,
+  limiter: ConnectionLimiter,
+  port: RespServer,
+): void {
+  const directBytes = CONNECTION_BYTES + SOCKET_BYTES;
+  clientReserve.connectionsBytes = () => directBytes * limiter.open + CONNECTION_BYTES * port.streamCount;
+  limiter.hasMemory = () => clientReserve.roomBytes >= directBytes;
 }
 
 function startMasterAgreement(

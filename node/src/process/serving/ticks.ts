@@ -14,7 +14,7 @@ const IDLE_BUSY_SHARE_MAX = 0.2;
  */
 export function startTicks(
   { memory, liveness, monitor }: Pick<Setup, 'memory' | 'liveness' | 'monitor'>,
-  { loop }: AssembledReplica,
+  { loop, memoryUpdates }: AssembledReplica,
 ): () => void {
   const { pace } = loop;
   let timer: NodeJS.Timeout | undefined;
@@ -27,6 +27,7 @@ export function startTicks(
     liveness.noteTick();
     memory.guard.review();
     memory.sockets.review();
+    memoryUpdates.reviewClients();
     loop.tick();
     busy.read(nowMs, performance.nodeTiming.idleTime);
     // The memory guard needs frequent ticks whenever memory may grow quickly or is short.

@@ -1,5 +1,5 @@
 /** Divides the memory of the process, and keeps the process within its limit. */
-import type { MemoryBudget } from '../../../lib/memory/budget.ts';
+import { type MemoryBudget, SOCKET_BYTES } from '../../../lib/memory/budget.ts';
 import { SocketBuffers } from '../../../lib/net/socket-buffers.ts';
 import { MemoryGuard } from '../../flow/guard/guard.ts';
 import { LiveBudget } from '../../flow/guard/live-budget.ts';
@@ -53,7 +53,7 @@ export function guardMemory(
   });
   const guard: MemoryGuard = new MemoryGuard(shares, {
     memory: usage,
-    socketBytes: () => sockets.heldBytes,
+    socketBytes: () => sockets.heldBytes + SOCKET_BYTES * sockets.count,
     nowMs: () => performance.now(),
     onChange: memoryLowNotices(shares, (text) => notice('memory-low', text)),
   });

@@ -2,7 +2,7 @@
  * Connections and subscriptions are not part of the agreed state, but can take more memory than their share. A
  * replica reports that excess, and the leader deducts the largest one from the account (`MemoryAccount`).
  */
-import { CONNECTION_BYTES, type MemoryBudget } from '../../../lib/memory/budget.ts';
+import type { MemoryBudget } from '../../../lib/memory/budget.ts';
 import { loggedSafeQuota } from '../../kv/state/safe-quota.ts';
 import type { Applier } from '../apply/applier.ts';
 
@@ -10,8 +10,8 @@ import type { Applier } from '../apply/applier.ts';
 const STEP_BYTES = 1024 * 1024;
 
 export class ClientReserve {
-  /** The servers set it when they start. */
-  countConnections: () => number = () => 0;
+  /** Returns the memory of all connections. The servers set it when they start. */
+  connectionsBytes: () => number = () => 0;
   readonly #memory: Pick<MemoryBudget, 'connectionsBytes'>;
   readonly #applier: Pick<Applier, 'store'>;
   readonly #subscriptions: { readonly bytes: number };
@@ -36,10 +36,8 @@ export class ClientReserve {
     return (loggedSafeQuota(state)?.clientBytes ?? 0) + account.stateRoomBytes - this.#excessBytes();
   }
 
-  readonly admitsConnection = (): boolean => this.roomBytes >= CONNECTION_BYTES;
-
   #excessBytes(): number {
-    const bytes = CONNECTION_BYTES * this.countConnections() + this.#subscriptions.bytes;
+    const bytes = this.connectionsBytes() + this.#subscriptions.bytes;
     return bytes - this.#memory.connectionsBytes;
   }
 }

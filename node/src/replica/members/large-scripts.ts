@@ -80,7 +80,7 @@ export class LargeScripts implements ScriptHost {
 
   readonly onFootprint = (footprintBytes: number): void => {
     // No timer runs during a script, and earlier garbage may occupy the memory that the script needs.
-    this.onGarbage?.(footprintBytes);
+    this.onExpected?.(footprintBytes);
     // Whoever can afford the budget also has the memory that the account leaves free.
     const bytes = Math.min(footprintBytes, this.#applier.store.account.budgetBytes);
     const slot = this.#applier.applied;

@@ -27,6 +27,7 @@ export class MemoryUpdates {
   readonly #initialBytes: number;
   readonly #initialVolumeBytes: number | undefined;
   #hasChanged = false;
+  #reportedClientBytes = 0;
 
   constructor(options: MemoryUpdatesOptions) {
     const { memory, peerQueries, memoryAgreement } = options;
@@ -45,12 +46,18 @@ export class MemoryUpdates {
     });
   }
 
+  /** Call this often. Until the leader knows what further clients have taken, others could take it too. */
+  reviewClients(): void {
+    if (this.#options.clientReserve.wantedBytes > this.#reportedClientBytes) this.review();
+  }
+
   /**
    * Call this every second. The figures are repeated, because a query can be lost and a hello can be late.
    */
   review(): void {
     const { self, memory, volume, peerQueries, memoryAgreement } = this.#options;
     const clientMemory = this.#options.clientReserve.wantedBytes;
+    this.#reportedClientBytes = clientMemory;
     this.#hasChanged ||=
       clientMemory > 0 ||
       memory.limitBytes !== this.#initialBytes ||

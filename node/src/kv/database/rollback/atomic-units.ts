@@ -4,7 +4,6 @@ import { ErrorReply, type Reply } from '../../../../lib/redis/reply.ts';
 import { IndexingRefusal, OUT_OF_MEMORY, OVER_CEILING } from '../../error-replies.ts';
 import type { Ceiling } from '../../keyspace/data-rules.ts';
 import type { AtomicUnitLimits } from '../../keyspace/keyspace.ts';
-import type { ScriptHost } from '../../scope/script-environment.ts';
 import type { Quota } from '../quota.ts';
 import type { SharedParts } from '../shared-parts.ts';
 import { UndoJournal } from './undo-journal.ts';
@@ -16,6 +15,9 @@ type GrowthRefusals = (database: number) => ErrorReply | undefined;
 
 /** With `undefined` in a field, V8 would allocate memory for each large number that is stored there. */
 const UNSET = Number.NEGATIVE_INFINITY;
+
+/** A transaction announces its memory at each MiB. */
+const ANNOUNCED_BYTES_LOG2 = 20;
 
 interface OpenTransaction {
   readonly mayGrow: boolean;
@@ -31,7 +33,10 @@ interface Uncommitted {
 }
 
 interface UnitOwner extends SharedParts {
-  readonly scripts: SharedParts['scripts'] & { readonly host: Pick<ScriptHost, 'onExpected'> };
+  /** See `ScriptHost`. */
+  readonly scripts: SharedParts['scripts'] & {
+    readonly host: { readonly onExpected?: ((bytes: number) => void) | undefined };
+  };
   /** See `Databases`. */
   readonly databases: SharedParts['databases'] & {
     readonly journal: UndoJournal | undefined;
@@ -113,7 +118,7 @@ export class AtomicUnits implements AtomicUnitLimits {
   }
 
   expectBytes(bytes: number): void {
-    this.#shared.scripts.host.onExpected?.(bytes);
+    this.#shared.scripts.host.onExpected?.(this.#argumentsBytes + this.heldBytes + bytes);
   }
 
   get heldBytes(): number {
@@ -134,7 +139,10 @@ export class AtomicUnits implements AtomicUnitLimits {
 
   /** Sets `heldBytes` before the next command of a transaction. */
   hold(bytes: number): void {
-    if (this.#transaction !== undefined) this.#transaction.heldBytes = bytes;
+    if (this.#transaction === undefined) return;
+    const hasGrown = bytes >>> ANNOUNCED_BYTES_LOG2 > this.#transaction.heldBytes >>> ANNOUNCED_BYTES_LOG2;
+    this.#transaction.heldBytes = bytes;
+    if (hasGrown) this.expectBytes(0);
   }
 
   /**
