@@ -59,8 +59,11 @@ const REDIS_CLIENTS: readonly Row[] = [
     `${count(data.SCAN_KEYS_MAX)} keys, or ${bytes(data.LIST_BYTES_MAX)}`,
     'The scan continues at the next cursor.',
   ],
-  ['a `KEYS` or `SCAN` pattern', bytes(data.PATTERN_BYTES_MAX), '`ERR`'],
-  ['steps to match a `KEYS` or `SCAN` pattern against one key', count(data.MATCH_STEPS_MAX), '`ERR`'],
+  [
+    'a glob pattern',
+    `${bytes(data.PATTERN_BYTES_MAX)}, and ${count(data.MATCH_STEPS_MAX)} steps to match one key`,
+    '`ERR`',
+  ],
   [
     'the product of the string lengths in `LCS`',
     count(data.COMPARED_PAIRS_MAX),
@@ -75,7 +78,7 @@ const REDIS_CLIENTS: readonly Row[] = [
   [
     'requests larger than 1 MiB that are being received or executed',
     `${count(LARGE_REQUESTS.countMax)}, each received within ${time(TIMEOUTS.largeRequest.limitMs)}`,
-    'Further large requests wait. A client that takes longer to send its request is disconnected, but only if other large requests are waiting.',
+    'Further large requests wait, and only then is a slower sender disconnected.',
   ],
   [
     'unread replies per client',
@@ -112,11 +115,7 @@ const HTTP_CLIENTS: readonly Row[] = [
     bytes(BODIES_BYTES_MAX),
     'A large body (over 64 KiB) waits until there is room. A small or compressed body that does not fit gets 503.',
   ],
-  [
-    'total size of the small bodies in queued requests (a small body has at most 64 KiB)',
-    bytes(CALLS_WAITING_BYTES_MAX),
-    '503',
-  ],
+  ['total size of the small bodies in queued requests', bytes(CALLS_WAITING_BYTES_MAX), '503'],
   ['requests in flight per connection', count(UNANSWERED_MAX), 'Further requests wait in the socket.'],
   [
     'requests waiting to be processed, on all connections together',

@@ -166,7 +166,7 @@ export const COMPARED_PAIRS_MAX = 2 ** 27;
  */
 export const KEPT_PAGE_BYTES_MAX = 256 * 1024 * 1024;
 
-/** The most streams that one `XREADGROUP` names. It may create a consumer in each. */
+/** The most streams that one `XREADGROUP` names. It may create a consumer in each, without a pause. */
 export const GROUP_READ_STREAMS_MAX = 2_000;
 
 /** The most keys that one `SCAN` visits, in a few milliseconds. `COUNT` is only a hint, as in Redis. */

@@ -47,5 +47,8 @@ export const LIBRARIES_BYTES_MAX = MIB / 2;
  */
 export const LOAD_STEPS_MAX = 40_000_000;
 
-/** The nesting depth of a script's result, which may be cyclic. Deeper tables are replaced with `ERR`. */
+/**
+ * The nesting depth of a script's result, which may be cyclic and is converted and encoded recursively. Deeper
+ * tables are replaced with `ERR`.
+ */
 export const RESULT_DEPTH_MAX = 128;
