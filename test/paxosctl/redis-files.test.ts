@@ -23,6 +23,9 @@ import {
 /** More work than one transaction may do under a lowered budget, if `long` has 8 MB. */
 const COSTLY = 'COPY long twin REPLACE\nINCR copies\n'.repeat(120);
 
+/** These keys differ only in their last byte. Five of them are longer than a page of a listing. */
+const longKey = (last: number): string => String(last).padStart(2 ** 20, '" ');
+
 test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   const cluster = await RealCluster.start(t, 1);
   const directory = temporaryDirectory(t, 'redis-files');
@@ -40,12 +43,10 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   };
 
   await t.test('keys of 1 MiB are exported and imported in each format', async () => {
-    // They differ only in their last byte, and are longer than one page of a listing together.
-    const keyOf = (last: number): string => String(last).padStart(2 ** 20, '" ');
     const commands = [
-      ...[0, 1, 2, 3, 4, 5].map((last) => ['SET', keyOf(last), `v${last}`, 'PXAT', String(LATER_MS)]),
-      ['RPUSH', keyOf(6), ...Array.from({ length: 1500 }, (_, index) => String(index))],
-      ['HSET', keyOf(7), 'f', 'v'],
+      ...[0, 1, 2, 3, 4, 5].map((last) => ['SET', longKey(last), `v${last}`, 'PXAT', String(LATER_MS)]),
+      ['RPUSH', longKey(6), ...Array.from({ length: 1500 }, (_, index) => String(index))],
+      ['HSET', longKey(7), 'f', 'v'],
     ];
     for (const server of [ours, redis]) await server.pipeline(commands);
     for (const format of ['json', 'resp', 'rdb']) {

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import path from 'node:path';
 import { test } from 'node:test';
 import { compile } from './compiler.ts';
+import { COSTS_BY_OPERATION, COSTS_BY_TOKEN, type CompilingCosts } from './compiling-costs.ts';
 import { evaluate } from '../testing/evaluate.ts';
 
 test('the generated code holds no text of the script', () => {
@@ -79,4 +80,24 @@ test('the limits of depth are reached first even on a native stack of 720 KiB, l
   assert.doesNotThrow(() =>
     execFileSync(process.execPath, ['--stack-size=720', '--no-concurrent-recompilation', program]),
   );
+});
+
+function chargedBytes(source: string, costs: CompilingCosts): number {
+  let total = 0;
+  compile(source, '@user_script', false, (bytes) => (total += bytes), costs);
+  return total;
+}
+
+test('the memory that compiling is charged never changes, because logs are replayed with it', () => {
+  const source = "local function f(t) for _, v in pairs(t) do if v.a then return v.a .. 'x' end end end";
+  // There are 30 tokens, and the end of the source is read twice.
+  assert.equal(chargedBytes(source, COSTS_BY_TOKEN), 32 * 2048);
+  // This is the figure with which cluster version 8 was introduced.
+  assert.equal(chargedBytes(source, COSTS_BY_OPERATION), 27_556);
+});
+
+test('code is charged less in many functions than in one', () => {
+  const body = 'x = x + 1 '.repeat(100);
+  const [many, one] = [`f(function() ${body} end) `.repeat(10), `f(function() ${body.repeat(10)} end)`];
+  assert.ok(chargedBytes(many, COSTS_BY_OPERATION) < 0.7 * chargedBytes(one, COSTS_BY_OPERATION));
 });

@@ -14,6 +14,8 @@ export interface Unit {
   /** Its functions are generators, which coroutines can suspend. */
   readonly isResumable: boolean;
   readonly constants: Constant[];
+  /** Is told of the operations that are added to a function, and of its new total. It may throw. */
+  readonly onOperations?: (added: number, inFunction: number) => void;
 }
 
 /** Native stack use: the base cost of a call, and the cost of each variable. */
@@ -32,6 +34,8 @@ const LEVEL_BYTES = 1536;
 const FREE_LEVELS = 64;
 const CAPTURED_VARIABLE_BYTES = 48;
 const INTERNED_LENGTH_MAX = 64;
+/** The memory for compiling is counted in operations, of which a line is one: see `compiling-costs.ts`. */
+const OPERATIONS = { line: 1, function: 3, block: 2, site: 2, loop: 3, clearedRegister: 1 / 4 } as const;
 /** Longer code stays in parts, because it would be copied again for each function around it. */
 const COMPACT_LENGTH_MAX = 32 * 1024;
 
@@ -47,9 +51,11 @@ export class FunctionCode {
   #bytes = 0;
   #depth = 0;
   #depthMax = 0;
+  #operations = 0;
 
   constructor(unit: Unit) {
     this.unit = unit;
+    this.#count(OPERATIONS.function);
   }
 
   /** How many blocks are open. */
@@ -76,12 +82,14 @@ export class FunctionCode {
   }
 
   emit(line: string, steps: number = 1): void {
+    this.#count(OPERATIONS.line);
     this.#lines.push(compact(line));
     this.#steps += steps;
   }
 
   /** A block is charged for all of its own operations and captured variables when it is entered. */
   block(head: string, write: () => void): void {
+    this.#count(OPERATIONS.block);
     const outerSteps = this.#steps;
     const outerBytes = this.#bytes;
     const place = this.#lines.push('') - 1;
@@ -113,6 +121,7 @@ export class FunctionCode {
     this.#written = outer;
     for (const register of written) outer.add(register);
     for (let index = 0; index < temporaryCount; index++) written.delete(`t${index}`);
+    this.#count(OPERATIONS.loop + written.size * OPERATIONS.clearedRegister);
     const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})`;
     this.#lines[place] = compact(`var ${mark}=markLoop(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`);
   }
@@ -154,11 +163,17 @@ export class FunctionCode {
   }
 
   siteOf(line: number, left?: OperandName, right?: OperandName): Site {
+    this.#count(OPERATIONS.site);
     return { source: this.unit.chunkName, line, left, right };
   }
 
   site(line: number, left?: OperandName, right?: OperandName): string {
     return this.constant(this.siteOf(line, left, right));
+  }
+
+  #count(operations: number): void {
+    this.#operations += operations;
+    this.unit.onOperations?.(operations, this.#operations);
   }
 
   #register(name: string): string {

@@ -32,7 +32,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   v: '\v',
 };
 const NEWLINE = /\n\r?|\r\n?/y;
-const NEWLINES = new RegExp(NEWLINE, 'g');
+const [LF, CR] = [10, 13];
 
 export class Lexer {
   token: Token = tokenOf('<eof>');
@@ -152,28 +152,48 @@ export class Lexer {
       if (bracket === closing) break;
       if (bracket === '') throw this.error(`unfinished long ${what}`, '<eof>');
     }
-    const value = this.#source.slice(start, ++this.#at - closing.length).replace(NEWLINES, '\n');
+    const value = withLineFeeds(this.#source.slice(start, ++this.#at - closing.length));
     return tokenOf('<string>', opening + value + closing, value);
   }
 
   #quoted(quote: string): Token {
     const plain = quote === '"' ? /[^"\\\n\r]*/y : /[^'\\\n\r]*/y;
-    let value = '';
+    // A concatenation would take 32 bytes for each escape sequence.
+    const parts: string[] = [];
+    const read = (): string => quote + parts.join('');
     for (;;) {
-      value += this.#take(plain);
+      const run = this.#take(plain);
+      if (run !== '') parts.push(run);
       const stop = this.#take(/[^]/y);
-      if (stop === quote) return tokenOf('<string>', quote + value + quote, value);
-      if (stop !== '\\') throw this.error('unfinished string', stop === '' ? '<eof>' : quote + value);
+      if (stop === quote) {
+        const value = parts.join('');
+        return tokenOf('<string>', quote + value + quote, value);
+      }
+      if (stop !== '\\') throw this.error('unfinished string', stop === '' ? '<eof>' : read());
       const digits = this.#take(/\d{1,3}/y);
-      if (Number(digits) > 255) throw this.error('escape sequence too large', quote + value);
+      if (Number(digits) > 255) throw this.error('escape sequence too large', read());
       if (digits === '') {
         const escaped = this.#takeNewline() ? '\n' : this.#take(/[^]/y);
-        value += ESCAPES[escaped] ?? escaped;
+        parts.push(ESCAPES[escaped] ?? escaped);
       } else {
-        value += String.fromCharCode(Number(digits));
+        parts.push(String.fromCharCode(Number(digits)));
       }
     }
   }
+}
+
+/** Replaces each `NEWLINE` with a line feed. `replace` would take 60 bytes for each line. */
+function withLineFeeds(text: string): string {
+  if (!text.includes('\r')) return text;
+  const bytes = Buffer.from(text, 'latin1');
+  let length = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    const byte = text.charCodeAt(at);
+    const isNewline = byte === LF || byte === CR;
+    if (isNewline && text.charCodeAt(at + 1) === (byte === LF ? CR : LF)) at += 1;
+    bytes[length++] = isNewline ? LF : byte;
+  }
+  return bytes.toString('latin1', 0, length);
 }
 
 function tokenOf(kind: string, text: string = kind, value: string | number = text): Token {
