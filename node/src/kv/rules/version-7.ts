@@ -7,6 +7,8 @@ import type { StoreRules } from '../scope/store-scope.ts';
 export const KEY_BYTES_MAX_7 = 64 * 1024;
 
 export const VERSION_7: Partial<StoreRules> = {
+  hasMemoryAccount: false,
+  scriptMemoryRemedy: 'do the work in parts',
   passesLongReplies: false,
   guardsImports: false,
   hasCursorShare: false,

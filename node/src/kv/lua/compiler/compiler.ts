@@ -58,6 +58,7 @@ export function generate(
     chunkName,
     isResumable: isResumable || source.includes('coroutine'),
     constants: [],
+    listedVariables: 0,
     onOperations: (added, inFunction) => {
       const growth = Math.max(0, inFunction - largest);
       largest += growth;

@@ -14,6 +14,8 @@ export interface Unit {
   /** Its functions are generators, which coroutines can suspend. */
   readonly isResumable: boolean;
   readonly constants: Constant[];
+  /** The number of variables that its loops name for the collector. */
+  listedVariables: number;
   /** Is told of the operations that are added to a function, and of its new total. It may throw. */
   readonly onOperations?: (added: number, inFunction: number) => void;
 }
@@ -33,9 +35,11 @@ const INLINED_OPERATIONS_MAX = 64;
 const LEVEL_BYTES = 1536;
 const FREE_LEVELS = 64;
 const CAPTURED_VARIABLE_BYTES = 48;
+/** Later loops start no collection, because their code would grow faster than the source. */
+const LISTED_VARIABLES_MAX = 50_000;
 const INTERNED_LENGTH_MAX = 64;
 /** The memory for compiling is counted in operations, of which a line is one: see `compiling-costs.ts`. */
-const OPERATIONS = { line: 1, function: 3, block: 2, site: 2, loop: 3, clearedRegister: 1 / 4 } as const;
+const OPERATIONS = { line: 1, function: 4, block: 2, site: 2, loop: 3, listedName: 1 / 4 } as const;
 /** Longer code stays in parts, because it would be copied again for each function around it. */
 const COMPACT_LENGTH_MAX = 32 * 1024;
 
@@ -47,15 +51,18 @@ export class FunctionCode {
   readonly #registers = new Set<string>(['m']);
   /** The temporaries and the declared variables of the innermost loop. */
   #written = new Set<string>();
+  /** The variables that are in scope. */
+  readonly #variables: Variable[] = [];
+  #collects = false;
   #steps = 0;
   #bytes = 0;
   #depth = 0;
   #depthMax = 0;
   #operations = 0;
 
-  constructor(unit: Unit) {
+  constructor(unit: Unit, upvalueCount: number) {
     this.unit = unit;
-    this.#count(OPERATIONS.function);
+    this.#count(OPERATIONS.function + upvalueCount * OPERATIONS.listedName);
   }
 
   /** How many blocks are open. */
@@ -75,7 +82,7 @@ export class FunctionCode {
   }
 
   get text(): string {
-    let text = `let ${[...this.#registers].join()};`;
+    let text = `let ${[...this.#registers].join()};${this.#collects ? 'const G=new Generation();' : ''}`;
     // Unlike `join`, this does not copy inner functions once for each level around them.
     for (const line of this.#lines) text += line;
     return compact(text);
@@ -96,7 +103,9 @@ export class FunctionCode {
     this.#steps = 1;
     this.#bytes = 0;
     this.#depthMax = Math.max(this.#depthMax, ++this.#depth);
+    const outerVariables = this.#variables.length;
     write();
+    this.#variables.length = outerVariables;
     this.#depth--;
     const captures = this.#bytes > 0 ? `spendBytes(${this.#bytes});` : '';
     this.#lines[place] = compact(`${head}{spendSteps(${this.#steps});${captures}`);
@@ -117,13 +126,34 @@ export class FunctionCode {
     const written = (this.#written = new Set(['m']));
     const place = this.#lines.length;
     const { temporaryCount } = this;
+    const collection = this.#collection(reserve);
     this.block('', write);
     this.#written = outer;
     for (const register of written) outer.add(register);
     for (let index = 0; index < temporaryCount; index++) written.delete(`t${index}`);
-    this.#count(OPERATIONS.loop + written.size * OPERATIONS.clearedRegister);
-    const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})`;
-    this.#lines[place] = compact(`var ${mark}=markLoop(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`);
+    this.#count(OPERATIONS.loop + written.size * OPERATIONS.listedName);
+    const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})${collection}`;
+    this.#lines[place] = compact(`var ${mark}=luaBytes(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`);
+  }
+
+  /**
+   * Code for the end of an iteration that passes the variables in scope to the collector, and clears the other
+   * registers. A variable that is appended to counts twice, because V8 copies it when it is next read.
+   */
+  #collection(reserve: string): string {
+    const { unit } = this;
+    unit.listedVariables += this.#registers.size + this.#variables.length;
+    if (unit.isResumable || unit.listedVariables > LISTED_VARIABLES_MAX) return '';
+    this.#collects = true;
+    this.#count(OPERATIONS.loop + (this.#registers.size + this.#variables.length) * OPERATIONS.listedName);
+    const held = [
+      ...[...this.#variables, ...this.#variables.filter(({ isAppendedTo }) => isAppendedTo)].map((variable) =>
+        this.variable(variable),
+      ),
+      ...Array.from({ length: this.temporaryCount }, (_, index) => `t${index}`),
+    ];
+    const unused = [...this.#registers.difference(new Set(held))].filter((name) => !name.startsWith('p'));
+    return `,G.isDue&&(${unused.join('=')}=undefined,G.collect([${['self', ...held].join()}],${reserve}))`;
   }
 
   /** Evaluates into a temporary, and frees all others from `first` on. */
@@ -141,6 +171,7 @@ export class FunctionCode {
   }
 
   declare(variable: Variable, value: string): void {
+    this.#variables.push(variable);
     if (variable.isCaptured) this.#bytes += CAPTURED_VARIABLE_BYTES;
     else this.#written.add(this.variable(variable));
     this.emit(`${variable.isCaptured ? 'let ' : ''}${this.use(variable)}=${value};`);
