@@ -16,6 +16,8 @@ export interface Unit {
   readonly constants: Constant[];
   /** The number of variables that its loops name for the collector. */
   listedVariables: number;
+  /** Is told of the operations that are added to a function, and of its new total. It may throw. */
+  readonly onOperations?: (added: number, inFunction: number) => void;
 }
 
 /** Native stack use: the base cost of a call, and the cost of each variable. */
@@ -36,6 +38,8 @@ const CAPTURED_VARIABLE_BYTES = 48;
 /** Later loops start no collection, because their code would grow faster than the source. */
 const LISTED_VARIABLES_MAX = 50_000;
 const INTERNED_LENGTH_MAX = 64;
+/** The memory for compiling is counted in operations, of which a line is one: see `compiling-costs.ts`. */
+const OPERATIONS = { line: 1, function: 4, block: 2, site: 2, loop: 3, listedName: 1 / 4 } as const;
 /** Longer code stays in parts, because it would be copied again for each function around it. */
 const COMPACT_LENGTH_MAX = 32 * 1024;
 
@@ -54,9 +58,11 @@ export class FunctionCode {
   #bytes = 0;
   #depth = 0;
   #depthMax = 0;
+  #operations = 0;
 
-  constructor(unit: Unit) {
+  constructor(unit: Unit, upvalueCount: number) {
     this.unit = unit;
+    this.#count(OPERATIONS.function + upvalueCount * OPERATIONS.listedName);
   }
 
   /** How many blocks are open. */
@@ -83,12 +89,14 @@ export class FunctionCode {
   }
 
   emit(line: string, steps: number = 1): void {
+    this.#count(OPERATIONS.line);
     this.#lines.push(compact(line));
     this.#steps += steps;
   }
 
   /** A block is charged for all of its own operations and captured variables when it is entered. */
   block(head: string, write: () => void): void {
+    this.#count(OPERATIONS.block);
     const outerSteps = this.#steps;
     const outerBytes = this.#bytes;
     const place = this.#lines.push('') - 1;
@@ -123,6 +131,7 @@ export class FunctionCode {
     this.#written = outer;
     for (const register of written) outer.add(register);
     for (let index = 0; index < temporaryCount; index++) written.delete(`t${index}`);
+    this.#count(OPERATIONS.loop + written.size * OPERATIONS.listedName);
     const reclaim = `${[...written].join('=')}=undefined,${reserve}=reclaimGarbage(${mark},${reserve})${collection}`;
     this.#lines[place] = compact(`var ${mark}=luaBytes(),${reserve}=0;${head(reclaim)}${this.#lines[place]}`);
   }
@@ -136,6 +145,7 @@ export class FunctionCode {
     unit.listedVariables += this.#registers.size + this.#variables.length;
     if (unit.isResumable || unit.listedVariables > LISTED_VARIABLES_MAX) return '';
     this.#collects = true;
+    this.#count(OPERATIONS.loop + (this.#registers.size + this.#variables.length) * OPERATIONS.listedName);
     const held = [
       ...[...this.#variables, ...this.#variables.filter(({ isAppendedTo }) => isAppendedTo)].map((variable) =>
         this.variable(variable),
@@ -184,11 +194,17 @@ export class FunctionCode {
   }
 
   siteOf(line: number, left?: OperandName, right?: OperandName): Site {
+    this.#count(OPERATIONS.site);
     return { source: this.unit.chunkName, line, left, right };
   }
 
   site(line: number, left?: OperandName, right?: OperandName): string {
     return this.constant(this.siteOf(line, left, right));
+  }
+
+  #count(operations: number): void {
+    this.#operations += operations;
+    this.unit.onOperations?.(operations, this.#operations);
   }
 
   #register(name: string): string {

@@ -16,7 +16,7 @@ import type {
 
 /** Code that makes a closure of the function, with the environment of `self`. */
 export function closureCode(node: FunctionNode, unit: Unit): string {
-  const code = new FunctionCode(unit);
+  const code = new FunctionCode(unit, node.upvalues.length);
   new StatementCompiler(code).functionBody(node);
   const head = unit.isResumable ? 'resumableClosure(function*' : 'closure(function';
   const upvalues = node.upvalues.map((variable) => code.variable(variable));
