@@ -165,6 +165,8 @@ export interface DataRules<Keyspace> {
   readonly extendsSearch: boolean;
   /** Whether the negation of a condition that the index cannot test is an error. Otherwise it matches all. */
   readonly checksNegations: boolean;
+  /** Whether a condition on polygons compares only the edges that are near. Otherwise it pays for all pairs. */
+  readonly comparesNearEdges: boolean;
 
   // DUMP and RESTORE.
 

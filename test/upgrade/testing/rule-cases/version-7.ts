@@ -53,6 +53,25 @@ function negations(machines: StateMachines): void {
     assertSome(machines.apply(...inEachUnit(['FT.SEARCH', 'idx', query])), /"d"/);
 }
 
+/** At this version, a condition pays for all pairs of edges, so the larger polygons exceed the work budget. */
+function polygons(machines: StateMachines): void {
+  machines.apply('FT.CREATE idx SCHEMA s GEOSHAPE FLAT'.split(' '), ...SMALL_BUDGETS);
+  const cup = (vertices: number, inset: number): string =>
+    `POLYGON((${range(vertices - 2 * inset)
+      .map((_, at) => `${at + inset} ${(at + inset) * (at + inset) + inset}`)
+      .join(',')}))`;
+  const replies = [20, 60, 70, 80, 90, 100, 150].flatMap((vertices) => {
+    const search = [
+      ...'FT.SEARCH idx'.split(' '),
+      '@s:[WITHIN $p]',
+      ...'NOCONTENT DIALECT 2 PARAMS 2 p'.split(' '),
+    ];
+    return machines.apply(['HSET', 'd', 's', cup(vertices, 1)], multi([...search, cup(vertices, 0)]));
+  });
+  assertSome(replies, /"d"/);
+  assertSome(replies.slice(-1), machines.version < 8 ? /work budget/ : /"d"/);
+}
+
 function deliveries(machines: StateMachines): void {
   machines.apply(configure('db0-unconfirmed-pops return'), ['RPUSH', 'queue', ...range(6)]);
   machines.apply(...range(5).map((client) => beginWait(client, ['BLPOP', 'queue', '0'])));
@@ -93,6 +112,7 @@ export const VERSION_7_CASES: readonly RuleCase[] = [
   { name: 'every option of Bloom filters, aggregations and the newer streams', since: 7, run: everyOption },
   { name: 'cursors', since: 7, run: cursors },
   { name: 'negated conditions that the index cannot test', since: 7, run: negations },
+  { name: 'conditions on polygons', since: 7, run: polygons },
   { name: 'deliveries of blocking pops', since: 7, run: deliveries },
   { name: 'pops that are not protected', since: 7, run: unprotectedPops },
   { name: 'watches of absent keys', since: 7, run: exactWatches },

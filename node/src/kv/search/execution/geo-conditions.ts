@@ -66,7 +66,7 @@ export function matchShape(context: SearchContext, { field, relation, shape }: S
       if (stored === undefined || stored === WRONG_TYPE) return undefined;
       const bytes = shapeBytes(stored);
       context.hold(bytes);
-      const isMatch = yield* hasRelation(stored, relation, shape, context);
+      const isMatch = yield* hasRelation(stored, relation, shape, context.comparedEdges, context);
       context.release(bytes);
       return isMatch ? 0 : undefined;
     },

@@ -4,6 +4,7 @@ import type { Keyspace } from '../../keyspace/keyspace.ts';
 import { CommandAllowance, Effort } from '../../work/effort.ts';
 import { COST } from '../../work/long-work.ts';
 import type { SearchRequest } from '../language/request.ts';
+import type { ComparedEdges } from '../shapes/relations.ts';
 import { Document } from '../storage/document.ts';
 import { INDEXED_BYTES_MAX } from '../storage/extraction.ts';
 import type { Row } from '../storage/row.ts';
@@ -26,6 +27,7 @@ export class SearchContext extends Effort {
   /** The rules `scansVectors` and `extendsSearch` when the search began. */
   readonly scansVectors: boolean;
   readonly isExtended: boolean;
+  readonly comparedEdges: ComparedEdges;
   /** The row that is being tested, and for each field its lookups so far or a table of its words. */
   #row: Row | undefined;
   #lookups: (number | Map<string, number> | undefined)[] = [];
@@ -43,6 +45,7 @@ export class SearchContext extends Effort {
     this.atMs = keyspace.expiryCutoffMs;
     this.scansVectors = keyspace.rules.scansVectors;
     this.isExtended = keyspace.rules.extendsSearch;
+    this.comparedEdges = keyspace.rules.comparesNearEdges || keyspace.indexes.isOutsideLog ? 'near' : 'all';
   }
 
   /** The memory of a paused search. Only what was passed to `hold` counts against the memory budget. */

@@ -55,3 +55,25 @@ export function isOnEdge(point: Point, from: Point, to: Point, tolerance: number
   if (separation(point, from) <= tolerance || separation(point, to) <= tolerance) return true;
   return dot(difference(point, from), difference(point, to)) <= 0;
 }
+
+/** Whether an edge passes through another, at a point that is not a vertex. */
+export function areCrossing(from: Point, to: Point, start: Point, end: Point, tolerance: number): boolean {
+  const side = sideOf(start, from, to, tolerance);
+  // With the other combination of sides, two arcs lie on opposite halves of the sphere.
+  return (
+    side !== 0 &&
+    sideOf(end, from, to, tolerance) === -side &&
+    sideOf(from, start, end, tolerance) === -side &&
+    sideOf(to, start, end, tolerance) === side
+  );
+}
+
+/** Whether an edge of the plane crosses the ray that leads from a point to the right. */
+export function crossesRay(point: Point, from: Point, to: Point): boolean {
+  return from[1] > point[1] !== to[1] > point[1] && point[0] < xAt(point[1], from, to);
+}
+
+/** Returns where an edge of the plane reaches a height. */
+export function xAt(y: number, from: Point, to: Point): number {
+  return from[0] + ((y - from[1]) / (to[1] - from[1])) * (to[0] - from[0]);
+}

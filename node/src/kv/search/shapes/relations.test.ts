@@ -9,7 +9,7 @@ import { parseShape } from './well-known-text.ts';
 function relationsOf(one: string, other: string, coordinates: 'FLAT' | 'SPHERICAL'): string {
   const [first, second] = [one, other].map((text) => parseShape(text, coordinates)) as [Shape, Shape];
   return RELATIONS.filter((relation) =>
-    withoutPauses(hasRelation(first, relation, second, new Effort(PREPAID))),
+    withoutPauses(hasRelation(first, relation, second, 'near', new Effort(PREPAID))),
   ).join(' ');
 }
 

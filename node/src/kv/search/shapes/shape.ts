@@ -1,7 +1,7 @@
 /** A point or a polygon, and the ball that contains it. */
 import { scoreBytes, scoreIn } from '../../collections/sorted/score-bytes.ts';
 import { HEAP_BYTES } from '../../work/budgets.ts';
-import { halfway, normalized, type Point, separation } from './points.ts';
+import { cross, dot, halfway, normalized, type Point, separation } from './points.ts';
 
 export type Coordinates = 'FLAT' | 'SPHERICAL';
 
@@ -36,8 +36,12 @@ export function shapeOf(rings: Shape['rings'], isSpherical: boolean): Shape {
 }
 
 /** Estimates the memory of a shape. */
-export function shapeBytes({ rings }: Shape): number {
-  return rings.reduce((bytes, ring) => bytes + ring.length * HEAP_BYTES.pair, 0);
+export function shapeBytes(shape: Shape): number {
+  return vertexCount(shape) * HEAP_BYTES.pair;
+}
+
+export function vertexCount({ rings }: Shape): number {
+  return rings.reduce((count, ring) => count + ring.length, 0);
 }
 
 export function isPoint({ rings }: Shape): boolean {
@@ -52,6 +56,21 @@ export function toleranceOf(one: Ball, other: Ball): number {
 /** Whether the shapes in two balls certainly have no common point. */
 export function areApart(one: Ball, other: Ball): boolean {
   return separation(one.center, other.center) > one.radius + other.radius + toleranceOf(one, other);
+}
+
+export function isBeyond(point: Point, { center, radius }: Ball, tolerance: number): boolean {
+  return separation(point, center) > radius + tolerance;
+}
+
+/** The gnomonic projection turns the arcs of a hemisphere into straight lines. */
+export function projectionOf({ isSpherical, ball: { center } }: Shape): (point: Point) => Point {
+  if (!isSpherical) return (point) => point;
+  const across = normalized(cross(Math.abs(center[2]) < 0.5 ? [0, 0, 1] : [1, 0, 0], center));
+  const up = cross(center, across);
+  return (point) => {
+    const depth = dot(point, center);
+    return [dot(point, across) / depth, dot(point, up) / depth, 1];
+  };
 }
 
 /** Rows store this text. */
