@@ -6,6 +6,7 @@ import type { ValueType } from '../heap/value-type.ts';
 import type { DocumentEdit } from '../keyspace/index-storage.ts';
 import type { CollectionStorage } from '../keyspace/keyspace.ts';
 import { COPIED_BYTES, COPIED_PAGE_BYTES } from '../limits.ts';
+import { FIRST_ID } from '../collections/stream/stream-id.ts';
 import type { Waits } from '../state/waits.ts';
 import { ElementMeter } from '../metering/element-meter.ts';
 import type { WorkMeter } from '../metering/work-meter.ts';
@@ -79,7 +80,7 @@ export class StoredCollections implements CollectionStorage {
       this.#countCopiedPages(record, sizeBytes, grownBytes);
       records.addElementBytes(grownBytes);
     }
-    this.#waits.noteChange(this.#storage.index, record.key);
+    this.#waits.noteChange(this.#storage.index, record.key, mayHaveNewEntries(record, contents, before));
     this.#writer.update(record, contents, before, edit);
   }
 
@@ -114,4 +115,11 @@ export class StoredCollections implements CollectionStorage {
     this.#storage.journal?.countFreed(freedBytes);
     this.#writer.remove(record, 'detached');
   }
+}
+
+/** The own part of a stream begins with its last ID, which each new entry raises. */
+function mayHaveNewEntries({ type }: KeyRecord, contents: Contents, before: Contents): boolean {
+  if (type !== 'stream') return false;
+  if (typeof contents === 'string' || typeof before === 'string') return true;
+  return !contents.own.startsWith(before.own.slice(0, FIRST_ID.length));
 }

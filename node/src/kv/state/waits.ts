@@ -15,9 +15,10 @@
  */
 import { Status } from '../../../lib/redis/reply.ts';
 import type { Reply } from '../../../lib/redis/reply.ts';
-import type { DatabaseDirectory, Keyspace } from '../keyspace/keyspace.ts';
+import type { DatabaseDirectory } from '../keyspace/keyspace.ts';
 import { qualifiedKey } from '../keyspace/qualified-key.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
+import { KeyQueue } from './key-queue.ts';
 
 export interface Wait {
   /** The process of the blocked client, and the client's number within that process. */
@@ -25,6 +26,8 @@ export interface Wait {
   readonly number: string;
   /** A client that has waited longer has a lower ticket. */
   readonly ticket: number;
+  /** Orders equal tickets. Its value may differ between replicas, but not its order. */
+  readonly arrival: number;
   readonly code: number;
   readonly args: readonly string[];
   readonly plan: WaitPlan;
@@ -51,17 +54,6 @@ export type WaitImage = readonly string[];
 /** The internal result of a request that has blocked. Clients never see it. */
 export const WAITING = new Status('WAITING');
 
-/** The clients that are blocked on one key, oldest first. */
-interface KeyQueue {
-  readonly database: number;
-  readonly key: string;
-  readonly waits: Wait[];
-  /** How many of them have been offered elements of this key. */
-  offered: number;
-  /** How many of them are consumers of groups. */
-  consumers: number;
-}
-
 /** The memory of a wait with its plan, of each argument, and of the queue of a key, without their texts. */
 const WAIT_BYTES = 512;
 const ARGUMENT_BYTES = 80;
@@ -81,6 +73,7 @@ export class Waits {
   /** The qualified keys that may have more elements than were offered. It is empty between commands. */
   readonly #ready = new Set<string>();
   #bytes = 0;
+  #arrivals = 0;
 
   /** The approximate memory of all waits. It is the same on every replica. */
   get bytes(): number {
@@ -106,64 +99,60 @@ export class Waits {
     return this.#byId.get(`${process} ${number}`);
   }
 
-  add(wait: Wait): void {
-    this.#byId.set(`${wait.process} ${wait.number}`, wait);
-    this.#bytes += waitBytes(wait.args);
-    const { database = 0 } = wait.plan;
-    for (const key of new Set(wait.plan.keys)) {
+  add({ process, number, ticket, code, args, plan, offeredAt }: Omit<Wait, 'arrival'>): void {
+    this.#arrivals += 1;
+    const wait: Wait = { process, number, ticket, arrival: this.#arrivals, code, args, plan, offeredAt };
+    this.#byId.set(`${process} ${number}`, wait);
+    this.#bytes += waitBytes(args);
+    for (const key of new Set(plan.keys)) {
       const name = nameOf(wait, key);
-      const queue = this.#byKey.get(name) ?? { database, key, waits: [], offered: 0, consumers: 0 };
+      const queue = this.#byKey.get(name) ?? new KeyQueue(plan.database ?? 0, key);
       this.#byKey.set(name, queue);
-      if (queue.waits.length === 0) this.#bytes += queueBytes(key);
-      // A new client goes to the end, but one that registers again keeps its position.
-      let at = queue.waits.length;
-      while (at > 0 && (queue.waits[at - 1] as Wait).ticket > wait.ticket) at -= 1;
-      queue.waits.splice(at, 0, wait);
-      if (wait.offeredAt === key) queue.offered += 1;
-      if (wait.plan.type === 'stream') queue.consumers += 1;
+      if (queue.size === 0) this.#bytes += queueBytes(key);
+      queue.size += 1;
+      queue.list(wait);
     }
     this.listener?.began(wait);
   }
 
   /** Ends a wait and releases its offer. There is no reply if the client has disconnected. */
   end(wait: Wait, reply?: Reply): void {
-    this.withdraw(wait);
     this.#bytes -= waitBytes(wait.args);
     this.#byId.delete(`${wait.process} ${wait.number}`);
-    for (const key of new Set(wait.plan.keys)) {
-      const queue = this.#byKey.get(nameOf(wait, key)) as KeyQueue;
-      queue.waits.splice(queue.waits.indexOf(wait), 1);
-      if (wait.plan.type === 'stream') queue.consumers -= 1;
-      if (queue.waits.length > 0) continue;
-      this.#byKey.delete(nameOf(wait, key));
-      this.#bytes -= queueBytes(key);
+    this.#noteKeysOf(wait);
+    for (const queue of this.#queuesOf(wait)) {
+      queue.unlist(wait);
+      queue.size -= 1;
+      if (queue.size > 0) continue;
+      this.#byKey.delete(nameOf(wait, queue.key));
+      this.#bytes -= queueBytes(queue.key);
     }
+    wait.offeredAt = undefined;
     this.listener?.ended(wait, reply);
   }
 
   /** Withdraws the offer. The client may get another one immediately. */
   withdraw(wait: Wait): void {
-    if (wait.offeredAt !== undefined)
-      (this.#byKey.get(nameOf(wait, wait.offeredAt)) as KeyQueue).offered -= 1;
-    wait.offeredAt = undefined;
-    for (const key of wait.plan.keys) this.#ready.add(nameOf(wait, key));
+    this.#setOffer(wait, undefined);
+    this.#noteKeysOf(wait);
   }
 
-  /** Notes that a key may have gained elements, or that a stream was deleted. */
-  noteChange(database: number, key: string): void {
+  /**
+   * Notes that a key may have gained elements, or that a stream was deleted. A change of only the consumer
+   * groups of a stream does not concern the reads.
+   */
+  noteChange(database: number, key: string, concernsReads = true): void {
     if (this.#byKey.size === 0 && (this.watched?.size ?? 0) === 0) return;
     const name = qualifiedKey(database, key);
     if (this.#byKey.has(name)) this.#ready.add(name);
-    if (this.watched?.has(name) === true) this.onChange?.(name);
+    if (concernsReads && this.watched?.has(name) === true) this.onChange?.(name);
   }
 
   /** Notes that all keys of a database were deleted or exchanged. */
   noteReplacement(database: number): void {
     // The keys are added in the order of the waits, which a snapshot preserves.
-    for (const wait of this.#byId.values()) {
-      if ((wait.plan.database ?? 0) !== database) continue;
-      for (const key of wait.plan.keys) this.#ready.add(nameOf(wait, key));
-    }
+    for (const wait of this.#byId.values())
+      if ((wait.plan.database ?? 0) === database) this.#noteKeysOf(wait);
   }
 
   /** Notes that two databases were swapped, so that any key of either may have gained elements. */
@@ -182,16 +171,7 @@ export class Waits {
    * Counts the elements of a key that were offered to clients with lower tickets, optionally at one end only.
    */
   offeredBefore(ticket: number, database: number, key: string, end?: string): number {
-    const queue = this.#byKey.get(qualifiedKey(database, key));
-    let elements = 0;
-    let seen = 0;
-    for (const wait of queue?.waits ?? []) {
-      if (seen === queue?.offered || wait.ticket >= ticket) break;
-      if (wait.offeredAt !== key) continue;
-      seen += 1;
-      if (end === undefined || wait.plan.end === end) elements += wait.plan.count;
-    }
-    return elements;
+    return this.#byKey.get(qualifiedKey(database, key))?.offeredBefore(ticket, end) ?? 0;
   }
 
   /** Offers available elements to the clients that have waited longest. It runs after each logged command. */
@@ -204,43 +184,32 @@ export class Waits {
   #offerAt(databases: DatabaseDirectory, name: string): void {
     const queue = this.#byKey.get(name);
     if (queue === undefined) return;
-    const { database, key } = queue;
-    const keyspace = databases.keyspaceOf(database);
-    const type = keyspace.find(key)?.type;
-    // The elements that are not offered yet, by consumer group. Lists and sorted sets use `undefined`.
-    const unoffered = new Map<string | undefined, number>();
-    for (const wait of queue.waits) {
-      const { plan } = wait;
-      const group = plan.type === 'stream' ? plan.end : undefined;
-      if (wait.offeredAt !== undefined || (group === undefined && plan.type !== type)) continue;
-      const left =
-        unoffered.get(group) ??
-        plan.length(keyspace, key) - this.offeredBefore(Number.POSITIVE_INFINITY, database, key, group);
-      unoffered.set(group, left - plan.count);
-      if (left > 0) {
-        wait.offeredAt = key;
-        queue.offered += 1;
-        this.listener?.offered(wait);
-      } else if (queue.consumers === 0) return;
+    const keyspace = databases.keyspaceOf(queue.database);
+    for (const wait of queue.nextInLine(keyspace)) {
+      this.#setOffer(wait, queue.key);
+      this.listener?.offered(wait);
     }
-    if (queue.consumers > 0) this.#announceClaims(keyspace, queue);
-  }
-
-  /**
-   * Of the consumers that wait for the same entries, only the first of each process is told, so that few wake
-   * in vain and a dead process holds up nobody else. The next one is told when that wait ends.
-   */
-  #announceClaims(keyspace: Keyspace, { key, waits }: KeyQueue): void {
-    let told: Set<string> | undefined;
-    for (const wait of waits) {
-      const { plan, process } = wait;
-      if (plan.type !== 'stream' || plan.claim === undefined || wait.offeredAt !== undefined) continue;
-      const kind = `${process} ${plan.claim.idleMsMin} ${plan.end}`;
-      if (told?.has(kind) === true) continue;
-      (told ??= new Set()).add(kind);
-      const atMs = plan.claim.dueAtMs(keyspace, key);
+    // Only the first of each process is told, so that few wake in vain and a dead process holds up nobody
+    // else. The next one is told when that wait ends.
+    for (const [wait, claim] of queue.firstClaimers()) {
+      const atMs = claim.dueAtMs(keyspace, queue.key);
       if (Number.isFinite(atMs)) this.listener?.due?.(wait, atMs);
     }
+  }
+
+  #setOffer(wait: Wait, key: string | undefined): void {
+    const queues = this.#queuesOf(wait);
+    for (const queue of queues) queue.unlist(wait);
+    wait.offeredAt = key;
+    for (const queue of queues) queue.list(wait);
+  }
+
+  #queuesOf(wait: Wait): KeyQueue[] {
+    return Array.from(new Set(wait.plan.keys), (key) => this.#byKey.get(nameOf(wait, key)) as KeyQueue);
+  }
+
+  #noteKeysOf(wait: Wait): void {
+    for (const key of wait.plan.keys) this.#ready.add(nameOf(wait, key));
   }
 
   image(): WaitImage[] {

@@ -19,6 +19,7 @@ import { clientCommand } from '../../kv/wrappers/wrapped-commands.ts';
 import { ErrorReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
 import type { Reply } from '../../../lib/redis/reply.ts';
 import type { Store } from '../../kv/store.ts';
+import { SortedList } from '../../kv/state/sorted-list.ts';
 import { type Wait, WAITING, type WaitListener } from '../../kv/state/waits.ts';
 import type { WaitPlan } from '../../kv/keyspace/wait-plan.ts';
 import { HeldDeliveries, type HeldDeliveriesOptions } from './held-deliveries.ts';
@@ -83,13 +84,16 @@ export class WaitingClients implements WaitListener {
   readonly #deliveries: HeldDeliveries;
   readonly #gate: PopGate;
   readonly #clients = new Map<number, WaitingClient>();
+  /** The clients that have a timeout or a claim. */
+  readonly #timed = new SortedList<WaitingClient>(
+    (one, other) => wakeAtMs(one) - wakeAtMs(other) || one.id - other.id,
+  );
   /** The open offers to clients of any replica, each with the time at which it was made. */
   readonly #offers = new Map<Wait, number>();
   /** Deferred work: retries, and writes that the listener must not issue while a command is being applied. */
   #tasks: Task[] = [];
   readonly #endingProcesses = new Set<string>();
   #endingWaits = 0;
-  #firstDeadlineMs = Number.POSITIVE_INFINITY;
   #nowMs = 0;
   /** Offers expire by this time, so that a busy replica is not taken for a dead one: see `PausableClock`. */
   #pausableMs = 0;
@@ -179,7 +183,7 @@ export class WaitingClients implements WaitListener {
       takesKnown: 0,
     };
     this.#clients.set(id, client);
-    this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, deadlineMs);
+    this.#setTimer(client);
     this.#begin(client);
   }
 
@@ -206,7 +210,7 @@ export class WaitingClients implements WaitListener {
     this.#deliveries.work(nowMs);
     this.#gate.work(nowMs);
     if (this.#offers.size > 0) this.#reviewOffers(isLeader);
-    if (nowMs >= this.#firstDeadlineMs) this.#expire();
+    this.#expire();
     if (this.#tasks.length === 0) return;
     const tasks = this.#tasks;
     this.#tasks = [];
@@ -261,8 +265,11 @@ export class WaitingClients implements WaitListener {
     const { clock, applier } = this.#options;
     // An attempt that comes too early changes nothing, and leads to another call of this method.
     const delayMs = Math.max(0, atMs - applier.store.state.timeMs);
-    client.claimAtMs = Math.min(client.claimAtMs, clock.nowMs() + delayMs);
-    this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, client.claimAtMs);
+    const claimAtMs = clock.nowMs() + delayMs;
+    if (claimAtMs >= client.claimAtMs) return;
+    this.#clearTimer(client);
+    client.claimAtMs = claimAtMs;
+    this.#setTimer(client);
   }
 
   ended(wait: Wait, reply: Reply | undefined): void {
@@ -386,6 +393,7 @@ export class WaitingClients implements WaitListener {
 
   #answer(client: WaitingClient, outcome: Outcome): void {
     if (!this.#clients.delete(client.id)) return;
+    this.#clearTimer(client);
     this.#deliveries.answering(client.id, outcome, client.sink, client.token);
     client.sink.settle(client.token, outcome);
   }
@@ -403,6 +411,7 @@ export class WaitingClients implements WaitListener {
   /** Called when the client has disconnected. If its wait is registered later, `began` ends it. */
   #leave(client: WaitingClient): void {
     if (!this.#clients.delete(client.id)) return;
+    this.#clearTimer(client);
     this.#deliveries.abandon(client.id);
     if (client.heldSink !== undefined) this.#gate.withdraw(client.heldSink);
     if (client.isRegistered) this.#end(client.number);
@@ -413,8 +422,12 @@ export class WaitingClients implements WaitListener {
    * keys are not known to have been empty.
    */
   #expire(): void {
-    this.#firstDeadlineMs = Number.POSITIVE_INFINITY;
-    for (const client of this.#clients.values()) {
+    const [first] = this.#timed.items;
+    if (first === undefined || wakeAtMs(first) > this.#nowMs) return;
+    const due = this.#timed.takeWhile((client) => wakeAtMs(client) <= this.#nowMs);
+    for (const client of due.toSorted((one, other) => one.id - other.id)) {
+      // Answering one client may have ended another.
+      if (!this.#isBlocked(client)) continue;
       if (client.deadlineMs <= this.#nowMs && client.ticket > 0 && !isTaking(client)) {
         this.#answer(client, NULL_ARRAY);
         this.#end(client.number);
@@ -424,8 +437,16 @@ export class WaitingClients implements WaitListener {
         client.claimAtMs = Number.POSITIVE_INFINITY;
         this.#take(client);
       }
-      this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, client.deadlineMs, client.claimAtMs);
+      if (this.#isBlocked(client)) this.#setTimer(client);
     }
+  }
+
+  #setTimer(client: WaitingClient): void {
+    if (Number.isFinite(wakeAtMs(client))) this.#timed.add(client);
+  }
+
+  #clearTimer(client: WaitingClient): void {
+    if (Number.isFinite(wakeAtMs(client))) this.#timed.delete(client);
   }
 
   /** A process that does not take an offered element is probably dead, so the leader ends its waits. */
@@ -440,6 +461,10 @@ export class WaitingClients implements WaitListener {
     }
     for (const process of unresponsive) this.#endAllOf(process);
   }
+}
+
+function wakeAtMs({ deadlineMs, claimAtMs }: WaitingClient): number {
+  return Math.min(deadlineMs, claimAtMs);
 }
 
 /** True if an element may be on its way to the client. */

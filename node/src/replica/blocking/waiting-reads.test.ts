@@ -10,10 +10,11 @@ import { WaitingReads } from './waiting-reads.ts';
 /** A store with one reading client, and the replies that the client has received. */
 class Reader extends Caller {
   clockMs = 0;
+  readonly guard = new ReadGuard();
   readonly reads = new WaitingReads({
     store: () => this.store,
     nowMs: () => this.clockMs,
-    guard: new ReadGuard(),
+    guard: this.guard,
     availability: { isCutOff: false },
     read: () => assert.fail('no read fails here, so none is repeated'),
   });
@@ -58,6 +59,30 @@ describe('reads that wait', () => {
     client.read('XREAD BLOCK 0 STREAMS s 0');
     assert.deepEqual(client.answers(), [NULL_ARRAY, new KeyedReply([['s', [['1-1', ['f', 'v']]]]])]);
     assert.equal(client.leave, undefined);
+  });
+
+  it('are not executed again for the deliveries and acknowledgements of a group', (t) => {
+    const client = new Reader();
+    client.call('XADD s 1-1 f v');
+    client.call('XGROUP CREATE s g 0');
+    client.read('XREAD BLOCK 0 STREAMS s $');
+    const executions = t.mock.method(client.guard, 'begin').mock;
+    client.call('XREADGROUP GROUP g c STREAMS s >');
+    client.call('XACK s g 1-1');
+    assert.deepEqual([client.answers(), executions.callCount()], [[], 0]);
+    client.call('XADD s MAXLEN 1 1-2 f new');
+    assert.deepEqual(client.answers(), [new KeyedReply([['s', [['1-2', ['f', 'new']]]]])]);
+  });
+
+  it('time out each at its own time', () => {
+    const client = new Reader();
+    for (const timeoutMs of [300, 100, 0, 200, 100, 250]) client.read(`XREAD BLOCK ${timeoutMs} STREAMS s $`);
+    client.leave?.();
+    const counts = [100, 200, 250, 300, 9999].map((nowMs) => {
+      client.clockMs = nowMs;
+      return client.answers().length;
+    });
+    assert.deepEqual([counts, client.reads.count], [[2, 1, 0, 1, 0], 1]);
   });
 
   it('end in time, or with their client', () => {

@@ -8,6 +8,7 @@ import { commandByCode } from '../../kv/execution/registry.ts';
 import type { Context, WatchPlan } from '../../kv/declaration/command.ts';
 import { WRONG_TYPE } from '../../kv/error-replies.ts';
 import { qualifiedKey } from '../../kv/keyspace/qualified-key.ts';
+import { SortedList } from '../../kv/state/sorted-list.ts';
 import { refuseWait } from '../../kv/state/wait-limits.ts';
 import { unsharedWaitBytes } from '../../kv/state/waits.ts';
 import { type ErrorReply, NULL_ARRAY } from '../../../lib/redis/reply.ts';
@@ -27,6 +28,8 @@ import {
 import { PausedRead } from '../../kv/execution/paused-command.ts';
 
 interface WaitingRead {
+  /** A read that has waited longer has a lower number. */
+  readonly number: number;
   readonly code: number;
   readonly args: readonly string[];
   /** The qualified keys. */
@@ -64,7 +67,13 @@ export class WaitingReads {
   readonly #byKey = new Map<string, Set<WaitingRead>>();
   /** The reads to retry, because one of their keys has changed. */
   readonly #changed = new Set<WaitingRead>();
-  #firstDeadlineMs = Number.POSITIVE_INFINITY;
+  /** The keys whose reads are yet to be added to `#changed`. A key may change many times in a turn. */
+  readonly #changedKeys = new Set<string>();
+  /** The reads that have a timeout. */
+  readonly #timed = new SortedList<WaitingRead>(
+    (one, other) => one.deadlineMs - other.deadlineMs || one.number - other.number,
+  );
+  #lastNumber = 0;
   /** The memory of all blocked reads. */
   #bytes = 0;
 
@@ -80,9 +89,7 @@ export class WaitingReads {
   attach(): void {
     const { waits } = this.#store().state;
     waits.watched = this.#byKey;
-    waits.onChange = (key) => {
-      for (const read of this.#byKey.get(key) ?? []) this.#changed.add(read);
-    };
+    waits.onChange = (key) => this.#changedKeys.add(key);
     for (const read of this.#reads) this.#changed.add(read);
   }
 
@@ -141,12 +148,15 @@ export class WaitingReads {
 
   /** Retries and times out reads. Called in every turn, after applying. Returns true if work remains. */
   work(context: Context): boolean {
-    if (this.#nowMs() >= this.#firstDeadlineMs) this.#expire();
+    if (this.#timed.items.length > 0) this.#expire();
     if (this.#retries.length > 0 && this.#nowMs() >= this.#retryAtMs) {
       this.#retryAtMs = this.#nowMs() + WAIT_RETRY_MS;
       for (const { code, args, sink, token } of this.#retries.splice(0))
         this.#options.read(code, args, sink, token);
     }
+    for (const key of this.#changedKeys)
+      for (const read of this.#byKey.get(key) ?? []) this.#changed.add(read);
+    if (this.#changedKeys.size > 0) this.#changedKeys.clear();
     let left = WAITING_READS_PER_TURN;
     for (const read of this.#changed) {
       if (left === 0) return true;
@@ -170,7 +180,9 @@ export class WaitingReads {
   #begin(code: number, plan: WatchPlan, sink: ReplySink, token: number): WaitingRead {
     const deadlineMs = blockingDeadlineMs(plan.timeoutMs, sink, token, this.#nowMs());
     const { database = 0 } = plan;
+    this.#lastNumber += 1;
     const read = {
+      number: this.#lastNumber,
       code,
       args: plan.argsFrom(this.#store().databases.keyspaceOf(database)),
       keys: plan.keys.map((key) => qualifiedKey(database, key)),
@@ -179,7 +191,7 @@ export class WaitingReads {
       deadlineMs,
     };
     this.#reads.add(read);
-    this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, deadlineMs);
+    if (Number.isFinite(deadlineMs)) this.#timed.add(read);
     for (const key of read.keys) {
       const reads = this.#byKey.get(key) ?? new Set();
       this.#byKey.set(key, reads.add(read));
@@ -195,6 +207,7 @@ export class WaitingReads {
   #forget(read: WaitingRead): void {
     this.#reads.delete(read);
     this.#changed.delete(read);
+    this.#timed.delete(read);
     for (const key of read.keys) {
       const reads = this.#byKey.get(key);
       reads?.delete(read);
@@ -208,15 +221,12 @@ export class WaitingReads {
 
   /** The number of waiting reads that have a timeout. */
   get countWithTimeout(): number {
-    return [...this.#reads].filter(({ deadlineMs }) => Number.isFinite(deadlineMs)).length;
+    return this.#timed.items.length;
   }
 
   #expire(): void {
     const nowMs = this.#nowMs();
-    this.#firstDeadlineMs = Number.POSITIVE_INFINITY;
-    for (const read of this.#reads) {
-      if (read.deadlineMs <= nowMs) this.#answer(read, NULL_ARRAY);
-      else this.#firstDeadlineMs = Math.min(this.#firstDeadlineMs, read.deadlineMs);
-    }
+    for (const read of this.#timed.takeWhile(({ deadlineMs }) => deadlineMs <= nowMs))
+      this.#answer(read, NULL_ARRAY);
   }
 }
