@@ -4,11 +4,22 @@
  * the cost of an element does not depend on how many clients are idle.
  */
 import type { Keyspace } from '../keyspace/keyspace.ts';
-import type { ClaimPlan, GroupWaitPlan } from '../keyspace/wait-plan.ts';
+import type { ClaimPlan, WaitPlan } from '../keyspace/wait-plan.ts';
 import { SortedList } from './sorted-list.ts';
-import type { Wait } from './waits.ts';
 
-export class KeyQueue {
+export interface QueuedWait {
+  /** The process of the blocked client. */
+  readonly process: string;
+  /** A client that has waited longer has a lower ticket. */
+  readonly ticket: number;
+  /** Orders equal tickets. Its value may differ between replicas, but not its order. */
+  readonly arrival: number;
+  readonly plan: WaitPlan;
+  /** The key whose elements have been offered to the client. */
+  offeredAt: string | undefined;
+}
+
+export class KeyQueue<Wait extends QueuedWait> {
   readonly database: number;
   readonly key: string;
   /** Includes the clients that have an offer, of this key or of another. */
@@ -27,10 +38,10 @@ export class KeyQueue {
 
   /** A client must be unlisted while its `offeredAt` changes. */
   list(wait: Wait): void {
-    if (wait.offeredAt === this.key) (this.#offered ??= new SortedList(byTicket)).add(wait);
+    if (wait.offeredAt === this.key) (this.#offered ??= new SortedList<Wait>(byTicket)).add(wait);
     if (wait.offeredAt !== undefined) return;
     this.#idle.add(wait);
-    if (claimOf(wait) !== undefined) (this.#claiming ??= new SortedList(byClaimAndTicket)).add(wait);
+    if (claimOf(wait) !== undefined) (this.#claiming ??= new SortedList<Wait>(byClaimAndTicket)).add(wait);
   }
 
   unlist(wait: Wait): void {
@@ -93,11 +104,15 @@ export class KeyQueue {
 }
 
 /** Returns the ranges of clients that are equal in `compare`, by which the list is sorted first. */
-function rangesOf(list: SortedList<Wait>, compare: (one: Wait, other: Wait) => number): [number, number][] {
+function rangesOf<Wait extends QueuedWait>(
+  list: SortedList<Wait>,
+  compare: (one: QueuedWait, other: QueuedWait) => number,
+): [number, number][] {
   const ranges: [start: number, end: number][] = [];
   for (let start = 0; start < list.items.length;) {
-    const first = list.items[start] as Wait;
-    const isEqual = (wait: Wait | undefined): boolean => wait !== undefined && compare(wait, first) === 0;
+    const first = list.items[start] as QueuedWait;
+    const isEqual = (wait: QueuedWait | undefined): boolean =>
+      wait !== undefined && compare(wait, first) === 0;
     const end = isEqual(list.items[start + 1]) ? list.endOf(isEqual, start) : start + 1;
     ranges.push([start, end]);
     start = end;
@@ -105,32 +120,32 @@ function rangesOf(list: SortedList<Wait>, compare: (one: Wait, other: Wait) => n
   return ranges;
 }
 
-function claimOf({ plan }: Wait): GroupWaitPlan['claim'] {
+function claimOf({ plan }: QueuedWait): ClaimPlan | undefined {
   return plan.type === 'stream' ? plan.claim : undefined;
 }
 
 /** `nextInLine` needs the consumers first. */
 const TYPE_RANKS = { stream: 0, list: 1, zset: 2 } as const;
 
-function byLine({ plan: one }: Wait, { plan: other }: Wait): number {
+function byLine({ plan: one }: QueuedWait, { plan: other }: QueuedWait): number {
   if (one.type !== other.type) return TYPE_RANKS[one.type] - TYPE_RANKS[other.type];
   return one.type === 'stream' ? byText(one.end, other.end) : 0;
 }
 
-function byClaim(one: Wait, other: Wait): number {
+function byClaim(one: QueuedWait, other: QueuedWait): number {
   const idleMs = (claimOf(one) as ClaimPlan).idleMsMin - (claimOf(other) as ClaimPlan).idleMsMin;
   return byLine(one, other) || idleMs || byText(one.process, other.process);
 }
 
-function byTicket(one: Wait, other: Wait): number {
+function byTicket(one: QueuedWait, other: QueuedWait): number {
   return one.ticket - other.ticket || one.arrival - other.arrival;
 }
 
-function byLineAndTicket(one: Wait, other: Wait): number {
+function byLineAndTicket(one: QueuedWait, other: QueuedWait): number {
   return byLine(one, other) || byTicket(one, other);
 }
 
-function byClaimAndTicket(one: Wait, other: Wait): number {
+function byClaimAndTicket(one: QueuedWait, other: QueuedWait): number {
   return byClaim(one, other) || byTicket(one, other);
 }
 

@@ -18,21 +18,13 @@ import type { Reply } from '../../../lib/redis/reply.ts';
 import type { DatabaseDirectory } from '../keyspace/keyspace.ts';
 import { qualifiedKey } from '../keyspace/qualified-key.ts';
 import type { WaitPlan } from '../keyspace/wait-plan.ts';
-import { KeyQueue } from './key-queue.ts';
+import { KeyQueue, type QueuedWait } from './key-queue.ts';
 
-export interface Wait {
-  /** The process of the blocked client, and the client's number within that process. */
-  readonly process: string;
+export interface Wait extends QueuedWait {
+  /** The client's number within its process. */
   readonly number: string;
-  /** A client that has waited longer has a lower ticket. */
-  readonly ticket: number;
-  /** Orders equal tickets. Its value may differ between replicas, but not its order. */
-  readonly arrival: number;
   readonly code: number;
   readonly args: readonly string[];
-  readonly plan: WaitPlan;
-  /** The key whose elements have been offered to the client. */
-  offeredAt: string | undefined;
 }
 
 /** It is called while the log is applied, so it must be fast and must not change the store. */
@@ -69,7 +61,7 @@ export class Waits {
   onChange: ((key: string) => void) | undefined;
   readonly #byId = new Map<string, Wait>();
   /** By qualified key. */
-  readonly #byKey = new Map<string, KeyQueue>();
+  readonly #byKey = new Map<string, KeyQueue<Wait>>();
   /** The qualified keys that may have more elements than were offered. It is empty between commands. */
   readonly #ready = new Set<string>();
   #bytes = 0;
@@ -106,7 +98,7 @@ export class Waits {
     this.#bytes += waitBytes(args);
     for (const key of new Set(plan.keys)) {
       const name = nameOf(wait, key);
-      const queue = this.#byKey.get(name) ?? new KeyQueue(plan.database ?? 0, key);
+      const queue = this.#byKey.get(name) ?? new KeyQueue<Wait>(plan.database ?? 0, key);
       this.#byKey.set(name, queue);
       if (queue.size === 0) this.#bytes += queueBytes(key);
       queue.size += 1;
@@ -204,8 +196,8 @@ export class Waits {
     for (const queue of queues) queue.list(wait);
   }
 
-  #queuesOf(wait: Wait): KeyQueue[] {
-    return Array.from(new Set(wait.plan.keys), (key) => this.#byKey.get(nameOf(wait, key)) as KeyQueue);
+  #queuesOf(wait: Wait): KeyQueue<Wait>[] {
+    return Array.from(new Set(wait.plan.keys), (key) => this.#byKey.get(nameOf(wait, key)) as KeyQueue<Wait>);
   }
 
   #noteKeysOf(wait: Wait): void {

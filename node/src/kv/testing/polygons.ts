@@ -68,9 +68,10 @@ export const NESTED_POLYGONS: Readonly<Record<string, PolygonPair>> = {
   sieves: (vertices) => [sieve(vertices, 0.1), sieve(vertices, 0)],
 };
 
+const degrees = (radians: number): number => (radians * 180) / Math.PI;
+
 /** On the sphere, the rings are placed so that their edges are still straight, as seen from its center. */
 export function polygonText(rings: readonly Ring[], isSpherical: boolean): string {
-  const degrees = (radians: number): number => (radians * 180) / Math.PI;
   const vertexText = ([x, y]: Ring[number]): string =>
     isSpherical ? `${degrees(Math.atan(x))} ${degrees(Math.atan(y / Math.hypot(1, x)))}` : `${x} ${y}`;
   return `POLYGON (${rings.map((ring) => `(${ring.map((vertex) => vertexText(vertex)).join(',')})`).join(',')})`;

@@ -53,13 +53,15 @@ function negations(machines: StateMachines): void {
     assertSome(machines.apply(...inEachUnit(['FT.SEARCH', 'idx', query])), /"d"/);
 }
 
+/** A polygon above a parabola. */
+function cup(vertices: number, inset: number): string {
+  const xs = range(vertices - 2 * inset).map((at) => Number(at) + inset);
+  return `POLYGON((${xs.map((x) => `${x} ${x * x + inset}`).join(',')}))`;
+}
+
 /** At this version, a condition pays for all pairs of edges, so the larger polygons exceed the work budget. */
 function polygons(machines: StateMachines): void {
   machines.apply('FT.CREATE idx SCHEMA s GEOSHAPE FLAT'.split(' '), ...SMALL_BUDGETS);
-  const cup = (vertices: number, inset: number): string =>
-    `POLYGON((${range(vertices - 2 * inset)
-      .map((_, at) => `${at + inset} ${(at + inset) * (at + inset) + inset}`)
-      .join(',')}))`;
   const replies = [20, 60, 70, 80, 90, 100, 150].flatMap((vertices) => {
     const search = [
       ...'FT.SEARCH idx'.split(' '),
@@ -69,7 +71,7 @@ function polygons(machines: StateMachines): void {
     return machines.apply(['HSET', 'd', 's', cup(vertices, 1)], multi([...search, cup(vertices, 0)]));
   });
   assertSome(replies, /"d"/);
-  assertSome(replies.slice(-1), machines.version < 8 ? /work budget/ : /"d"/);
+  assertSome(replies.slice(-1), machines.version < 8 ? /work exceeds the budget/ : /"d"/);
 }
 
 function deliveries(machines: StateMachines): void {

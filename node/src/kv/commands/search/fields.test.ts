@@ -4,6 +4,7 @@ import { type Double, ErrorReply, OK } from '../../../../lib/redis/reply.ts';
 import * as fc from '../../../../lib/testing/fast-check.ts';
 import { errorText } from '../../testing/aggregations.ts';
 import { Caller } from '../../testing/caller.ts';
+import { NESTED_POLYGONS, polygonText } from '../../testing/polygons.ts';
 import { foundKeys, searchResults } from '../../testing/searches.ts';
 
 /** Stores the documents under the keys a, b and so on. An array is a hash. */
@@ -211,6 +212,17 @@ test('a GEOSHAPE field finds shapes by their relation to the shape of the query'
   assert.equal(related('CONTAINS', 'POINT (2.5 2.75)'), 'ab');
   assert.equal(ranked(caller, '*'), 'abcdf');
   assert.throws(() => related('WITHIN', 'POLYGON ((1 1, 2))'), /offset 11: .*the vertex '2' must have two/);
+});
+
+test('a search compares two spirals of 6,000 vertices without visiting all pairs of edges', () => {
+  const [inner = '', outer = ''] = (NESTED_POLYGONS['square spirals']?.(6000) ?? []).map((rings) =>
+    polygonText(rings, false),
+  );
+  const caller = indexed('s GEOSHAPE FLAT', ['s', inner]);
+  const before = caller.store.work.total;
+  assert.equal(ranked(caller, '@s:[WITHIN $s]', 'PARAMS', '2', 's', outer), 'a');
+  // One pass over all pairs of edges would take 1,125,000 units.
+  assert.ok(caller.store.work.total - before < 100_000);
 });
 
 test('a shape with too many vertices is refused before it is parsed', () => {
