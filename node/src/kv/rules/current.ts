@@ -146,6 +146,7 @@ export const CURRENT_RULES: StoreRules = {
   scansVectors: true,
   extendsSearch: true,
   checksNegations: true,
+  comparesNearEdges: true,
 
   // DUMP and RESTORE. Only the size of a payload is limited, and a row takes at least one byte.
   dumpRowsMax: LONG_STRING_BYTES_MAX,

@@ -14,6 +14,7 @@ export const VERSION_7: Partial<StoreRules> = {
   hasCursorShare: false,
   namesRuns: false,
   checksNegations: false,
+  comparesNearEdges: false,
   protectsAllPops: false,
   createdKeyBytesMax: KEY_BYTES_MAX_7,
   patternBytesMax: 4096,
