@@ -79,7 +79,7 @@ test('three replicas with the heap of a 256Mi pod survive runaway scripts, and r
   ]) {
     assert.match(await ask(cluster, 0, 'EVAL', `redis.call('DEL', 'kept') ${script}`, '0'), overBudget(32));
   }
-  assert.match(await ask(cluster, 1, 'EVAL', 'a=a '.repeat(60_000), '0'), /^-ERR the script is too large/);
+  assert.match(await ask(cluster, 1, 'EVAL', 'x=x '.repeat(80_000), '0'), /^-ERR the script is too large/);
   assert.match(await ask(cluster, 2, 'EVALSHA_RO', await load(cluster, ENDLESS_TABLES), '0'), overBudget(32));
   await cluster.assertSameState();
 

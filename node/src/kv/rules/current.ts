@@ -44,7 +44,9 @@ import {
   STREAM_ENTRY_BYTES_MAX,
   WORK_BUDGET_SETTING,
 } from '../limits.ts';
+import { COSTS_BY_OPERATION } from '../lua/compiler/compiling-costs.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
+import { COMPILED_AT_ONCE_BYTES_MAX, SCRIPT_BYTES_MAX } from '../scripts/limits.ts';
 import { VERSION_FIELDS } from '../scripts/redis-library.ts';
 import { endRunaway, scriptBudget } from '../scripts/run-script.ts';
 import { executeInScript, isAllowedWhenFull } from '../scripts/script-client.ts';
@@ -180,6 +182,9 @@ export const CURRENT_RULES: StoreRules = {
   sessionErrors: SESSION_ERRORS,
 
   // Scripts.
+  scriptBytesMax: SCRIPT_BYTES_MAX,
+  compiledAtOnceBytesMax: COMPILED_AT_ONCE_BYTES_MAX,
+  compilingCosts: COSTS_BY_OPERATION,
   scriptGlobals: createScriptGlobals(serverVariables),
   scriptingVersion: VERSION_FIELDS.REDIS_VERSION,
   loadedScriptsLimits,

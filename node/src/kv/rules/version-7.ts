@@ -2,6 +2,7 @@
  * How cluster version 7 (release 0.6.0) differs from version 8. Logs and archives are replayed by these
  * rules, so no value or text here may ever change.
  */
+import { COSTS_BY_TOKEN } from '../lua/compiler/compiling-costs.ts';
 import type { StoreRules } from '../scope/store-scope.ts';
 
 export const KEY_BYTES_MAX_7 = 64 * 1024;
@@ -18,5 +19,8 @@ export const VERSION_7: Partial<StoreRules> = {
   protectsAllPops: false,
   createdKeyBytesMax: KEY_BYTES_MAX_7,
   patternBytesMax: 4096,
+  scriptBytesMax: 256 * 1024,
+  compiledAtOnceBytesMax: 512 * 1024,
+  compilingCosts: COSTS_BY_TOKEN,
   streamBlockBytesMax: Infinity,
 };

@@ -3,6 +3,7 @@
  * `rules/current.ts` has the current rules.
  */
 import type { BudgetExceeded } from '../lua/budget.ts';
+import type { CompilingCosts } from '../lua/compiler/compiling-costs.ts';
 import type { LuaTable } from '../lua/values.ts';
 import type { ErrorReply, Reply } from '../../../lib/redis/reply.ts';
 import type { Command, Context, KeyCountRules } from '../declaration/command.ts';
@@ -47,6 +48,11 @@ export interface ExecutionRules<Store> extends KeyCountRules {
 
   // Scripts.
 
+  /** The size of a script or a library. */
+  readonly scriptBytesMax: number;
+  /** The size of all libraries, and that of the distinct scripts of a transaction. */
+  readonly compiledAtOnceBytesMax: number;
+  readonly compilingCosts: CompilingCosts;
   readonly scriptGlobals: ScriptGlobals;
   /** The Redis version in the reply of `INFO`, which is also that in `scriptGlobals`. */
   readonly scriptingVersion: string;

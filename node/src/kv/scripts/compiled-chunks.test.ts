@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, test } from 'node:test';
 import { ErrorReply, type Reply } from '../../../lib/redis/reply.ts';
 import { compile } from '../lua/compiler/compiler.ts';
+import { COSTS_BY_OPERATION } from '../lua/compiler/compiling-costs.ts';
 import { Caller } from '../testing/caller.ts';
 import { sha1 } from './compiled-chunks.ts';
 import { translate } from './script-template.ts';
@@ -82,7 +83,7 @@ test('scripts that share code keep their own values, names and lines', () => {
 test('a script counts the same memory for compiling, with and without a template', () => {
   const script = "local t = {1, 'a'} for i = 1, #t do t[i] = (function() return i end)() end return t";
   const [own, shared]: [number[], number[]] = [[], []];
-  compile(script, '@user_script', false, (bytes) => own.push(bytes));
-  translate(script, '@user_script', (bytes) => shared.push(bytes));
+  compile(script, '@user_script', false, (bytes) => own.push(bytes), COSTS_BY_OPERATION);
+  translate(script, '@user_script', (bytes) => shared.push(bytes), COSTS_BY_OPERATION);
   assert.deepEqual(shared, own);
 });

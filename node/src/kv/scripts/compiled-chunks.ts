@@ -3,9 +3,10 @@
  */
 import { hash } from 'node:crypto';
 import { type Chunk, compile } from '../lua/compiler/compiler.ts';
+import type { CompilingCosts } from '../lua/compiler/compiling-costs.ts';
 import { type ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
-import { COMPILED_BYTES, SCRIPT_BYTES_MAX } from './limits.ts';
+import { COMPILED_BYTES } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';
 import { type Template, templateOf, translate, type Translation } from './script-template.ts';
 import { withoutShebang } from './shebang.ts';
@@ -15,7 +16,7 @@ const CACHED_BYTES_MAX = 128 * 1024 * 1024;
 /** The size that is assumed for the shortest chunk. */
 const ENTRY_BYTES = 4096;
 /** A chunk keeps at most this share of the memory that compiling it took. */
-const KEPT_SHARE = 1 / 6;
+const KEPT_SHARE = 0.4;
 /** The memory of a script that uses a template, of each constant's place, and of a string without its text. */
 const INSTANCE_BYTES = 512;
 const CONSTANT_BYTES = 8;
@@ -27,7 +28,7 @@ const TEMPLATE_TEXT_BYTES_MAX = 16 * 1024;
 
 export interface Compiled {
   readonly chunk: Chunk;
-  /** The memory that compiling takes. It depends only on the text. */
+  /** The memory that compiling takes. It depends only on the text and the cluster version. */
   readonly compilingBytes: number;
 }
 
@@ -60,6 +61,8 @@ export class CompiledChunks {
   readonly #byText = new Map<string, Entry>();
   readonly #templates = new Map<string, SharedTemplate>();
   #bytes = 0;
+  /** The costs with which all entries were compiled. */
+  #costs: CompilingCosts | undefined;
 
   constructor(chunkName: string) {
     this.#chunkName = chunkName;
@@ -67,6 +70,8 @@ export class CompiledChunks {
 
   /** Throws a `LuaError` if the text is not Lua, or `TooComplex`, whether or not the text is in the cache. */
   get(store: StoreScope, text: string): Compiled {
+    if (store.rules.compilingCosts !== this.#costs) this.clear();
+    this.#costs = store.rules.compilingCosts;
     const bytesMax = footprintBytesMax(store);
     const compiled = this.#byText.get(text) ?? this.#compile(store, text, bytesMax);
     if (compiled.compilingBytes > bytesMax) throw new TooComplex(bytesMax);
@@ -90,10 +95,21 @@ export class CompiledChunks {
     const textBytes = 2 * text.length;
     let entry: Entry;
     if (this.#byText.size < OWN_CHUNKS_MAX || text.length > TEMPLATE_TEXT_BYTES_MAX) {
-      const chunk = compile(withoutShebang(text), this.#chunkName, false, onMemory);
+      const chunk = compile(
+        withoutShebang(text),
+        this.#chunkName,
+        false,
+        onMemory,
+        store.rules.compilingCosts,
+      );
       entry = { chunk, compilingBytes, bytes: textBytes + codeBytes(compilingBytes), shared: undefined };
     } else {
-      const translation = translate(withoutShebang(text), this.#chunkName, onMemory);
+      const translation = translate(
+        withoutShebang(text),
+        this.#chunkName,
+        onMemory,
+        store.rules.compilingCosts,
+      );
       const shared = this.#share(translation, textBytes + codeBytes(compilingBytes));
       const bytes = textBytes + instanceBytes(translation);
       entry = { chunk: shared.template(translation.constants), compilingBytes, bytes, shared };
@@ -145,7 +161,7 @@ export function sha1(text: string): string {
   return hash('sha1', Buffer.from(text, 'latin1'));
 }
 
-export function refuseLength(text: string): ErrorReply | undefined {
-  if (text.length <= SCRIPT_BYTES_MAX) return undefined;
-  return limitError(`ERR the script has ${text.length} bytes, the limit is ${SCRIPT_BYTES_MAX}`);
+export function refuseLength({ rules }: StoreScope, text: string): ErrorReply | undefined {
+  if (text.length <= rules.scriptBytesMax) return undefined;
+  return limitError(`ERR the script has ${text.length} bytes, the limit is ${rules.scriptBytesMax}`);
 }

@@ -13,7 +13,7 @@ import type { StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, TooComplex } from './compiled-chunks.ts';
 import type { ReadonlyDefinitions } from '../state/definitions.ts';
 import { type FunctionInfo, runBody } from './library-body.ts';
-import { COMPILED_BYTES, FUNCTIONS_MAX, LIBRARIES_BYTES_MAX, LOAD_STEPS_MAX } from './limits.ts';
+import { COMPILED_BYTES, FUNCTIONS_MAX, LOAD_STEPS_MAX, STORED_LIBRARY_BYTES_MAX } from './limits.ts';
 import { raise } from './redis-library.ts';
 import { errorText, excessText, runningClient, type Script, withinBudget } from './run-script.ts';
 import { LimitReached, ScriptClient } from './script-client.ts';
@@ -29,19 +29,24 @@ export interface Library {
 export type LoadPolicy = 'APPEND' | 'REPLACE' | 'FLUSH';
 
 const NOT_FOUND = new ErrorReply('ERR Function not found');
+const LONG_DESCRIPTIONS = limitError(
+  `ERR the library is too large: with its descriptions it takes more than ${STORED_LIBRARY_BYTES_MAX} bytes, shorten them`,
+);
 const NOT_REGISTERED =
   'ERR the library no longer registers this function at the current cluster version, load it again with FUNCTION LOAD REPLACE';
 /** All loads count as one script when they run away. No function can have this name. */
 const LOADER = { name: 'FUNCTION LOAD', globals: 'functions', stepsMax: LOAD_STEPS_MAX } as const;
 
-export const NO_ROOM = limitError(
-  `ERR the libraries are too large: the limit is ${FUNCTIONS_MAX} functions and ${LIBRARIES_BYTES_MAX} bytes in all, remove some with FUNCTION DELETE`,
-);
-
 const chunks = new CompiledChunks('@user_function');
 
 export function clearCompiledLibraries(): void {
   chunks.clear();
+}
+
+export function noRoom({ rules }: StoreScope): ErrorReply {
+  return limitError(
+    `ERR the libraries are too large: the limit is ${FUNCTIONS_MAX} functions and ${rules.compiledAtOnceBytesMax} bytes in all, remove some with FUNCTION DELETE`,
+  );
 }
 
 export function allLibraries(store: StoreScope): readonly Library[] {
@@ -77,26 +82,28 @@ export function addLibraries(
   policy: LoadPolicy,
 ): Library[] | ErrorReply {
   const bytes = codes.reduce((sum, code) => sum + code.length, 0);
-  if (codes.length > FUNCTIONS_MAX || bytes > LIBRARIES_BYTES_MAX) return NO_ROOM;
+  if (codes.length > FUNCTIONS_MAX || bytes > store.rules.compiledAtOnceBytesMax) return noRoom(store);
   store.work.charge(bytes / COMPILED_BYTES);
   const client = new ScriptClient(store, context, true, undefined);
-  const added = withinBudget(client, LOADER, context, () => loadAll(codes));
+  const added = withinBudget(client, LOADER, context, () => loadAll(store, codes));
   if (added instanceof BudgetExceeded)
     return limitError(`ERR FUNCTION LOAD timeout: the library ${excessText(added)}`);
   if (added instanceof ErrorReply) return added;
   const replaced = new Set(policy === 'REPLACE' ? added.map(({ name }) => name) : []);
   const kept = policy === 'FLUSH' ? [] : allLibraries(store).filter(({ name }) => !replaced.has(name));
-  const refusal = refuseTogether([...kept, ...added]);
+  const refusal = refuseTogether(store, [...kept, ...added]);
   if (refusal !== undefined) return refusal;
+  if (added.some((library) => encodeLibrary(library).length > STORED_LIBRARY_BYTES_MAX))
+    return LONG_DESCRIPTIONS;
   if (policy === 'FLUSH') store.state.definitions.clear('library');
   for (const library of added) store.state.definitions.set('library', library.name, encodeLibrary(library));
   return added;
 }
 
-function loadAll(codes: readonly string[]): Library[] | ErrorReply {
+function loadAll(store: StoreScope, codes: readonly string[]): Library[] | ErrorReply {
   const libraries: Library[] = [];
   for (const code of codes) {
-    const name = refuseLength(code) ?? parseLibraryName(code);
+    const name = refuseLength(store, code) ?? parseLibraryName(code);
     if (name instanceof ErrorReply) return name;
     const functions = functionsOf(code);
     if (functions instanceof ErrorReply) return functions;
@@ -141,8 +148,8 @@ function tooLarge({ message }: TooComplex): ErrorReply {
   return limitError(`ERR the library is too large: ${message}`);
 }
 
-function refuseTogether(libraries: readonly Library[]): ErrorReply | undefined {
-  if (functionCount(libraries) > FUNCTIONS_MAX) return NO_ROOM;
+function refuseTogether(store: StoreScope, libraries: readonly Library[]): ErrorReply | undefined {
+  if (functionCount(libraries) > FUNCTIONS_MAX) return noRoom(store);
   const libraryNames = new Set<string>();
   const functionNames = new Set<string>();
   let bytes = 0;
@@ -156,7 +163,7 @@ function refuseTogether(libraries: readonly Library[]): ErrorReply | undefined {
       bytes += name.length + (description?.length ?? 0);
     }
   }
-  return bytes > LIBRARIES_BYTES_MAX ? NO_ROOM : undefined;
+  return bytes > store.rules.compiledAtOnceBytesMax ? noRoom(store) : undefined;
 }
 
 function encodeLibrary({ functions, code }: Library): string {

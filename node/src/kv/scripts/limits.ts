@@ -5,14 +5,20 @@
 
 const MIB = 1024 * 1024;
 
-/** The maximum size of a script or library, which is compiled without a pause. A larger one gets `ERR`. */
-export const SCRIPT_BYTES_MAX = MIB / 4;
+/**
+ * The maximum size of a script or library, which is compiled without a pause, in up to a few seconds. A larger
+ * one gets `ERR`.
+ */
+export const SCRIPT_BYTES_MAX = 2 * MIB;
 
 /**
- * The total size of the distinct scripts in a transaction, all of which a replica may have to compile without
- * a pause. Exceeding the limit returns `ERR`.
+ * The total size of all libraries, and that of the distinct scripts in a transaction. `FUNCTION RESTORE` or
+ * `EXEC` may have to compile all of them without a pause. Exceeding the limit returns `ERR`.
  */
-export const TRANSACTION_SCRIPTS_BYTES_MAX = MIB / 2;
+export const COMPILED_AT_ONCE_BYTES_MAX = 4 * MIB;
+
+/** A library is stored with the JSON of its descriptions, in a definition of at most this size. */
+export const STORED_LIBRARY_BYTES_MAX = 8 * MIB;
 
 /** A slow processor takes this many steps in a millisecond. It is also the rate of `os.clock`. */
 export const STEPS_PER_MS = 100_000;
@@ -34,12 +40,6 @@ export const STORED_SCRIPTS_BYTES_MAX = 16 * MIB;
  * limit returns `ERR`.
  */
 export const FUNCTIONS_MAX = 4096;
-
-/**
- * The total size of all libraries, which `FUNCTION RESTORE` compiles without a pause. Exceeding the limit
- * returns `ERR`.
- */
-export const LIBRARIES_BYTES_MAX = MIB / 2;
 
 /**
  * The steps of loading libraries, whose bodies run again for each call. Redis allows 0.5 s. Exceeding the

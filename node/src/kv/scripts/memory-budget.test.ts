@@ -12,8 +12,8 @@ import { sha1 } from './compiled-chunks.ts';
 
 const MIB = 2 ** 20;
 const TAKES_40_MIB = "return #string.rep('x', 40 * 2 ^ 20)";
-/** 12,000 tokens, which take 24 MiB to compile. */
-const LONG_BODY = `local a ${'a=a '.repeat(4000)} return 1`;
+/** It takes between 16 and 32 MiB to compile. */
+const LONG_BODY = `local a ${'a=a '.repeat(20_000)} return 1`;
 
 class BudgetCaller extends Caller {
   agree(mebibytes: number): this {

@@ -3,14 +3,11 @@
  * their strings and numbers. Such scripts share one template, which holds nearly all of their memory.
  */
 import { hash } from 'node:crypto';
-import type { Chunk } from '../lua/compiler/compiler.ts';
-import type { Constant, Unit } from '../lua/compiler/function-code.ts';
-import { parse } from '../lua/compiler/parser.ts';
-import { closureCode } from '../lua/compiler/statement-compiler.ts';
+import { type Chunk, generate } from '../lua/compiler/compiler.ts';
+import type { CompilingCosts } from '../lua/compiler/compiling-costs.ts';
+import type { Constant } from '../lua/compiler/function-code.ts';
 import { RUNTIME } from '../lua/runtime.ts';
 
-/** As in `compile`. Both must report the same memory, because it can decide whether a script is refused. */
-const COMPILING_BYTES_PER_TOKEN = 2048;
 const PROLOGUE = `'use strict';var {${Object.keys(RUNTIME).join()}}=runtime;`;
 
 /**
@@ -31,13 +28,14 @@ export interface Translation {
 export type Template = (constants: Translation['constants']) => Chunk;
 
 /** Throws a `LuaError` for bad syntax, and calls `onMemory`, exactly as `compile` does. */
-export function translate(source: string, chunkName: string, onMemory: (bytes: number) => void): Translation {
-  const unit: Unit = { chunkName, isResumable: source.includes('coroutine'), constants: [] };
-  const main = closureCode(
-    parse(source, chunkName, () => onMemory(COMPILING_BYTES_PER_TOKEN)),
-    unit,
-  );
-  const constants: (Constant | number)[] = [...unit.constants];
+export function translate(
+  source: string,
+  chunkName: string,
+  onMemory: (bytes: number) => void,
+  costs: CompilingCosts,
+): Translation {
+  const { main, constants: own } = generate(source, chunkName, false, onMemory, costs);
+  const constants: (Constant | number)[] = [...own];
   const code = main.replaceAll(NUMBER, (number) => `K[${constants.push(Number(number)) - 1}]`);
   const sites = JSON.stringify(constants.map((constant) => (isSite(constant) ? constant : 0)));
   return { templateId: hash('sha256', sites + code, 'base64'), code, constants };

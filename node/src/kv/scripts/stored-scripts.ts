@@ -10,7 +10,7 @@ import { runSettings } from '../lua/run.ts';
 import { OVER_CEILING } from '../error-replies.ts';
 import type { StoredScriptsLimits } from '../scope/execution-rules.ts';
 import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
-import type { StoreScope } from '../scope/store-scope.ts';
+import type { StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, sha1, TooComplex } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
 import { footprintBytesMax } from './memory-budget.ts';
@@ -31,7 +31,14 @@ const SHEBANG_BYTES_PER_WORK = 32;
 
 const chunks = new CompiledChunks('@user_script');
 /** The script that ran last is likely to run next. */
-let last: { readonly text: string; readonly script: Script; readonly compilingBytes: number } | undefined;
+let last:
+  | {
+      readonly text: string;
+      readonly script: Script;
+      readonly compilingBytes: number;
+      readonly rules: StoreRules;
+    }
+  | undefined;
 
 export function clearCompiledScripts(): void {
   chunks.clear();
@@ -53,7 +60,7 @@ export function findScript(store: StoreScope, sha: string): Script | ErrorReply 
 }
 
 export function addScript(store: StoreScope, kind: ScriptKind, text: string): Script | ErrorReply {
-  const refusal = refuseLength(text);
+  const refusal = refuseLength(store, text);
   if (refusal !== undefined) return refusal;
   const { definitions } = store.state;
   const sha = sha1(text);
@@ -107,7 +114,8 @@ function refuseScript(
 
 function scriptOf(store: StoreScope, sha: string, text: string): Script | ErrorReply {
   store.work.charge((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
-  if (text === last?.text && last.compilingBytes <= footprintBytesMax(store)) return last.script;
+  if (text === last?.text && last.rules === store.rules && last.compilingBytes <= footprintBytesMax(store))
+    return last.script;
   const flags = parseScriptFlags(text);
   if (flags instanceof ErrorReply) return flags;
   try {
@@ -118,7 +126,12 @@ function scriptOf(store: StoreScope, sha: string, text: string): Script | ErrorR
       globals.set('ARGV', args);
       return call(chunk(globals), []);
     };
-    last = { text, compilingBytes, script: { name: sha, flags, globals: 'scripts', run } };
+    last = {
+      text,
+      compilingBytes,
+      rules: store.rules,
+      script: { name: sha, flags, globals: 'scripts', run },
+    };
     return last.script;
   } catch (error) {
     if (error instanceof TooComplex) return limitError(`ERR the script is too large: ${error.message}`);

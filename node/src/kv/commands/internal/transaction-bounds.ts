@@ -3,7 +3,6 @@ import { argumentWork } from '../../declaration/command.ts';
 import { WORK_OF_ARGUMENT, STEPS_PER_WORK } from '../../limits.ts';
 import { workBudget } from '../../work/budgets.ts';
 import { ErrorReply } from '../../../../lib/redis/reply.ts';
-import { TRANSACTION_SCRIPTS_BYTES_MAX } from '../../scripts/limits.ts';
 import { scriptText } from '../../scripts/stored-scripts.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
 import type { Commands } from '../../wrappers/multi-exec.ts';
@@ -40,9 +39,9 @@ function refuseScripts(store: StoreScope, commands: Commands): ErrorReply | unde
     if (!runsScript(code) || seen.has(shaOrText)) continue;
     seen.add(shaOrText);
     bytes += (scriptText(store, shaOrText.toLowerCase()) ?? shaOrText).length;
-    if (bytes > TRANSACTION_SCRIPTS_BYTES_MAX) {
+    if (bytes > store.rules.compiledAtOnceBytesMax) {
       return new ErrorReply(
-        `ERR the different scripts of a transaction have at most ${TRANSACTION_SCRIPTS_BYTES_MAX} bytes in all: nothing was done, send it in parts`,
+        `ERR the different scripts of a transaction have at most ${store.rules.compiledAtOnceBytesMax} bytes in all: nothing was done, send it in parts`,
       );
     }
   }

@@ -37,9 +37,9 @@ test('a damaged or oversized payload changes no library', () => {
     [sealed(LIBRARY, 10_000), /version or checksum/],
     [sealed(`${LIBRARY}\0${text('a string')}`), /Bad data format/],
     [sealed(LIBRARY.slice(0, -1)), /Bad data format/],
-    [sealed(`${LIBRARY}\xf5${compressed('ab', 3_000)}`), /libraries are too large/],
+    [sealed(`${LIBRARY}\xf5${compressed('ab', 24_000)}`), /libraries are too large/],
     [sealed('\xf5\0'.repeat(5_000)), /libraries are too large/],
-    [DUMPED.padStart(2 ** 21), /libraries are too large/],
+    [DUMPED.padStart(2 ** 24), /libraries are too large/],
   ] as const) {
     assert.match((restore(client, payload, 'FLUSH') as ErrorReply).message, error);
     assert.equal(client.call('FCALL f 0'), 'a'.repeat(52));

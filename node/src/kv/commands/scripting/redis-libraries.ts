@@ -7,13 +7,10 @@ import { textOfStored } from '../../../../lib/redis/rdb/encodings.ts';
 import { storedLibraries } from '../../../../lib/redis/rdb/libraries.ts';
 import { refuse } from '../../declaration/argument-reader.ts';
 import type { StoreScope } from '../../scope/store-scope.ts';
-import { NO_ROOM } from '../../scripts/libraries.ts';
-import { FUNCTIONS_MAX, LIBRARIES_BYTES_MAX } from '../../scripts/limits.ts';
+import { noRoom } from '../../scripts/libraries.ts';
+import { FUNCTIONS_MAX } from '../../scripts/limits.ts';
 import { COST, COST_OF_WORK } from '../../work/long-work.ts';
 import { BAD_FORMAT } from '../../dump/payload.ts';
-
-/** No longer payload can fit into the limits, so it is refused before its checksum is computed. */
-const PAYLOAD_BYTES_MAX = 2 * LIBRARIES_BYTES_MAX;
 
 export function dumpRedisLibraries(store: StoreScope, codes: readonly string[]): string {
   const payload = [...encodePayload(encodeLibraries(codes))].join('');
@@ -24,7 +21,8 @@ export function dumpRedisLibraries(store: StoreScope, codes: readonly string[]):
 /** Returns the code of each library, or undefined if the version or the checksum is wrong. */
 export function openRedisLibraries(store: StoreScope, payload: string): string[] | undefined {
   if (!store.state.rules.isRedisPayload(payload)) return undefined;
-  if (payload.length > PAYLOAD_BYTES_MAX) refuse(NO_ROOM);
+  // No longer payload can fit into the limits, so it is refused before its checksum is computed.
+  if (payload.length > 2 * store.rules.compiledAtOnceBytesMax) refuse(noRoom(store));
   store.work.charge((payload.length * COST.hashedByte) / COST_OF_WORK);
   const bytes = Buffer.from(payload, 'latin1');
   const checksum = new Checksum();
@@ -44,7 +42,8 @@ function decodeLibraries(store: StoreScope, payload: Buffer): string[] {
   for (const stored of storedLibraries(payload)) {
     const length = stored.length ?? stored.bytes.length;
     codeBytes += length;
-    if (codeBytes > LIBRARIES_BYTES_MAX || codes.length === FUNCTIONS_MAX) refuse(NO_ROOM);
+    if (codeBytes > store.rules.compiledAtOnceBytesMax || codes.length === FUNCTIONS_MAX)
+      refuse(noRoom(store));
     store.work.charge((COST.lookup + length * COST.hashedByte) / COST_OF_WORK);
     codes.push(textOfStored(stored));
   }

@@ -8,6 +8,7 @@ import { INTERNAL } from '../../wrappers/internal-codes.ts';
 import { encodeTransaction } from '../../wrappers/multi-exec.ts';
 import { replyOfText, replyText } from '../../replies/reply-text.ts';
 import { ErrorReply, OK, type Reply } from '../../../../lib/redis/reply.ts';
+import { clearCompiledLibraries } from '../../scripts/libraries.ts';
 import { FUNCTIONS_MAX, SCRIPT_BYTES_MAX, STORED_SCRIPTS_MAX } from '../../scripts/limits.ts';
 import { Caller } from '../../testing/caller.ts';
 import { FUNCTION_SUBCOMMANDS } from './functions.ts';
@@ -191,6 +192,7 @@ describe('stored scripts', () => {
 
   it('are refused in a transaction that could have too many of them to compile', () => {
     const caller = new ScriptCaller();
+    setScriptMemory(caller.store.state, 64 * 2 ** 20);
     const run = (...keys: string[]): Reply => {
       const shas = keys.map(
         (key) => caller.load(`return redis.call('INCR', '${key}')`.padEnd(SCRIPT_BYTES_MAX)) as string,
@@ -218,7 +220,44 @@ describe('stored scripts', () => {
   });
 });
 
+/** Returns the code of functions with 2.6 KiB each. */
+function queue(count: number): string {
+  const step =
+    "  if args[1] == 'a' then total = total + tonumber(redis.call('HGET', keys[1], 'field') or '1') end\n";
+  const body = `function(keys, args) local total = 0\n${step.repeat(26)} return total end`;
+  return Array.from({ length: count }, (_, index) => `redis.register_function('f${index}', ${body})\n`).join(
+    '',
+  );
+}
+
 describe('a library', () => {
+  it('of 360 KiB is loaded and called within a budget of 50 MiB', () => {
+    const caller = new ScriptCaller();
+    setScriptMemory(caller.store.state, 50 * 2 ** 20);
+    assert.ok(queue(139).length > 360 * 1024);
+    assert.equal(typeof caller.loadLibrary(queue(139)), 'string');
+    clearCompiledLibraries();
+    assert.equal(caller.call('FCALL f138 1 job a'), 26);
+  });
+
+  it('has the limits of version 7 in its log, whatever the cache holds', () => {
+    const caller = new ScriptCaller();
+    const script = `local a ${'a=a '.repeat(6000)} return 1`;
+    assert.equal(caller.run(script), 1);
+    assert.equal(typeof caller.loadLibrary(queue(60)), 'string');
+    caller.store.state.agreedVersion = 7;
+    assertError(caller.run(script), /the script is too large: compiling/);
+    assertError(caller.loadLibrary(queue(60)), /the library is too large: compiling/);
+    assertError(caller.loadLibrary(queue(139)), /the limit is 262144/);
+    assertError(caller.loadLibrary(queue(250)), /4096 functions and 524288 bytes/);
+  });
+
+  it('is refused if its descriptions take too much space', () => {
+    const code = `local text = '\\1' for i = 1, 21 do text = text .. text end
+      redis.register_function{function_name = 'f', callback = function() end, description = text}`;
+    assertError(new ScriptCaller().loadLibrary(code), /with its descriptions/);
+  });
+
   it('is refused as a whole when it has too many functions or does not end', () => {
     const caller = new ScriptCaller();
     const register = "redis.register_function('f' .. i, function() end)";

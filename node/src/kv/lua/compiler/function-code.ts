@@ -17,7 +17,7 @@ export interface Unit {
   /** The number of variables that its loops name for the collector. */
   listedVariables: number;
   /** Is told of the operations that are added to a function, and of its new total. It may throw. */
-  readonly onOperations?: (added: number, inFunction: number) => void;
+  readonly onOperations: (added: number, inFunction: number) => void;
 }
 
 /** Native stack use: the base cost of a call, and the cost of each variable. */
@@ -204,7 +204,7 @@ export class FunctionCode {
 
   #count(operations: number): void {
     this.#operations += operations;
-    this.unit.onOperations?.(operations, this.#operations);
+    this.unit.onOperations(operations, this.#operations);
   }
 
   #register(name: string): string {
