@@ -45,6 +45,12 @@ const MIB = 2 ** 20;
 const STEPS = 4_000_000_000;
 const STEPS_MIN = 1_000_000;
 
+interface StoreFigures {
+  readonly version: number;
+  readonly safeQuotaBytes: number;
+  readonly dataBytes: number;
+}
+
 export class NaiveScripts {
   isStored = false;
   readonly subscribers = new NaiveSubscribers();
@@ -52,6 +58,12 @@ export class NaiveScripts {
   budgetBytes = 32 * MIB;
   /** A script that runs out of steps gets fewer of them for the next 160 s. */
   #throttled = { untilMs: 0, steps: STEPS };
+
+  readonly #store: () => StoreFigures;
+
+  constructor(store: () => StoreFigures) {
+    this.#store = store;
+  }
 
   get bytes(): number {
     return this.isStored ? DEFINITION_BYTES + SCRIPT_SHA.length + SCRIPT.length : 0;
@@ -100,13 +112,21 @@ export class NaiveScripts {
     return commands.map(([name = '', ...args]) => inResp2(call(name, ...args)));
   }
 
+  /** No simulated volume has room for data. */
+  #memoryBytes(): number {
+    const { version, safeQuotaBytes, dataBytes } = this.#store();
+    if (version < 8 || safeQuotaBytes === Infinity) return this.budgetBytes;
+    return Math.min(4 * this.budgetBytes, this.budgetBytes + Math.max(0, safeQuotaBytes - dataBytes));
+  }
+
   #outOfMemory(sha: string): string {
-    return overBudget(`${Math.min(500 * MIB, this.budgetBytes)} bytes`, '', sha);
+    const remedy = `${this.#store().version < 8 ? '' : 'give the replicas more memory or '}do the work in parts`;
+    return overBudget(`${Math.min(500 * MIB, this.#memoryBytes())} bytes`, remedy, sha);
   }
 
   #excess(ending: string | undefined, nowMs: number): string | undefined {
     if (ending === 'runs away') return this.#outOfMemory(SCRIPT_SHA);
-    if (ending === 'is large' && this.budgetBytes <= 40 * MIB) return overBudget(`${this.budgetBytes} bytes`);
+    if (ending === 'is large' && this.#memoryBytes() <= 40 * MIB) return this.#outOfMemory(SCRIPT_SHA);
     const isThrottled = nowMs < this.#throttled.untilMs;
     const { untilMs, steps } = isThrottled ? this.#throttled : { untilMs: nowMs + 160_000, steps: STEPS };
     // The large string takes 1,300,000 steps.
@@ -114,12 +134,12 @@ export class NaiveScripts {
     this.#throttled = { untilMs, steps: Math.max(STEPS_MIN, steps / 8) };
     return isThrottled
       ? 'BUSY another script recently ran out of its budget, so too little work budget is left for this script: it has changed nothing, try again later'
-      : overBudget(`${STEPS} steps`, ' or raise work-budget with CONFIG SET');
+      : overBudget(`${STEPS} steps`, 'do the work in parts or raise work-budget with CONFIG SET');
   }
 }
 
-function overBudget(amount: string, remedy = '', sha = SCRIPT_SHA): string {
-  return `ERR the script ran out of its budget of ${amount}: it has changed nothing, do the work in parts${remedy}. script: ${sha}`;
+function overBudget(amount: string, remedy: string, sha = SCRIPT_SHA): string {
+  return `ERR the script ran out of its budget of ${amount}: it has changed nothing, ${remedy}. script: ${sha}`;
 }
 
 function errorAt(line: number, message: string, sha = SCRIPT_SHA): Reply {

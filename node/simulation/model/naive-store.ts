@@ -210,7 +210,11 @@ const NO_KEY = { key: '', value: '', previous: undefined, expiryMs: undefined };
 export class NaiveStore {
   #databases = several(DATABASES, () => new NaiveDatabase());
   #selected = 0;
-  readonly scripts = new NaiveScripts();
+  readonly scripts = new NaiveScripts(() => ({
+    version: this.agreedVersion,
+    safeQuotaBytes: this.#safeQuotaBytes,
+    dataBytes: this.bytes,
+  }));
   readonly uploads = new NaiveUploads();
   readonly eviction = new NaiveEviction();
   readonly searches = { ...NO_SEARCHES };
@@ -218,7 +222,7 @@ export class NaiveStore {
   readonly #sessions: NaiveSessions;
   /** All changes, in order. */
   readonly changes: NaiveChange[] = [];
-  /** Commands run only at versions 7 and 8, which the model does not distinguish. */
+  /** Commands run only at versions 7 and 8, which the model distinguishes only by the memory of scripts. */
   agreedVersion = VERSION;
   #revision = 0;
   /** The log time. */

@@ -61,12 +61,11 @@ export async function fillsAllShares(cluster: LimitedCluster, filling: string): 
     // The histories of messages and of changes.
     await ask('CONFIG', 'SET', 'notify-keyspace-events', 'EA');
     await (await RespConnection.open(gateway.port)).ask('PSUBSCRIBE', '__keyevent@1__:*');
-    const pair = (at: number): string[][] => [
+    const pairs = Array.from({ length: 500 }, (_, at) => [
       ['PUBLISH', 'news', 'm'.repeat(1000)],
       ['EXPIRE', `key:0:${at + 1}`, '90000'],
-    ];
-    for (let round = 0; round < 60; round += 1)
-      await admin.pipeline(Array.from({ length: 500 }, (_, at) => pair(at)).flat());
+    ]);
+    for (let round = 0; round < 60; round += 1) await admin.pipeline(pairs.flat());
 
     // Client memory, connections, blocked clients and subscriptions.
     const subscriber = await RespConnection.open(port);

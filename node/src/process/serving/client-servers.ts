@@ -89,10 +89,8 @@ export function makeClientServers(
     crashEnabled: options.crashRoute,
     printLog: new LogPrinter(new DiskFiles(options.directory)),
   });
-  budget.onResize(() => {
-    redis.memory.resize(budget.shares.clientsBytes);
-    httpServer.resize(budget.shares.clientsBytes);
-  });
+  for (const part of [redis.memory, httpServer])
+    budget.onResize(() => part.resize(budget.shares.clientsBytes));
   const redisServer: RespServer = new RespServer({
     ...redis,
     mode: 'plain',
