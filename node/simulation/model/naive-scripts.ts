@@ -113,20 +113,24 @@ export class NaiveScripts {
   }
 
   /** No simulated volume has room for data. */
-  #memoryBytes(): number {
+  get memoryBytes(): number {
     const { version, safeQuotaBytes, dataBytes } = this.#store();
     if (version < 8 || safeQuotaBytes === Infinity) return this.budgetBytes;
-    return Math.min(4 * this.budgetBytes, this.budgetBytes + Math.max(0, safeQuotaBytes - dataBytes));
+    return Math.min(
+      1024 * MIB,
+      4 * this.budgetBytes,
+      this.budgetBytes + Math.max(0, safeQuotaBytes - dataBytes),
+    );
   }
 
   #outOfMemory(sha: string): string {
     const remedy = `${this.#store().version < 8 ? '' : 'give the replicas more memory or '}do the work in parts`;
-    return overBudget(`${Math.min(500 * MIB, this.#memoryBytes())} bytes`, remedy, sha);
+    return overBudget(`${Math.min(500 * MIB, this.memoryBytes)} bytes`, remedy, sha);
   }
 
   #excess(ending: string | undefined, nowMs: number): string | undefined {
     if (ending === 'runs away') return this.#outOfMemory(SCRIPT_SHA);
-    if (ending === 'is large' && this.#memoryBytes() <= 40 * MIB) return this.#outOfMemory(SCRIPT_SHA);
+    if (ending === 'is large' && this.memoryBytes <= 40 * MIB) return this.#outOfMemory(SCRIPT_SHA);
     const isThrottled = nowMs < this.#throttled.untilMs;
     const { untilMs, steps } = isThrottled ? this.#throttled : { untilMs: nowMs + 160_000, steps: STEPS };
     // The large string takes 1,300,000 steps.

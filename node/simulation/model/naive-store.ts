@@ -274,7 +274,7 @@ export class NaiveStore {
   /** Executes a command as it appears in the log, including session commands and transactions. */
   execute(code: number, args: readonly string[], nowMs: number, tag?: SessionTag): Reply {
     if (code >= BEGIN_UPLOAD_CODE && code <= DROP_UPLOAD_CODE)
-      return this.uploads.execute(code, args, this.scripts.budgetBytes, (...whole) =>
+      return this.uploads.execute(code, args, this.scripts.memoryBytes, (...whole) =>
         this.execute(...whole, nowMs, tag),
       );
     if (tag !== undefined)

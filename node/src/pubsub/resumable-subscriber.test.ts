@@ -185,7 +185,7 @@ test('malformed saved subscriptions are rejected', () => {
     [['redirect', '1']],
     [['channel', 1]],
     [['channel', '€']],
-    [['pattern', 'x'.repeat(5_000)]],
+    [['pattern', 'x'.repeat(70_000)]],
   ];
   const values = [
     null,

@@ -111,7 +111,7 @@ test('KEYS closes its reader, whether it is answered, refused or given up', () =
   const { code } = queued(['KEYS', '*']);
   const context = { nowMs: START_MS, random: 0 };
   assert.ok(Array.isArray(store.executor.execute(code, ['*'], context)));
-  assert.ok(store.executor.execute(code, ['x'.repeat(5_000)], context) instanceof ErrorReply);
+  assert.ok(store.executor.execute(code, ['x'.repeat(70_000)], context) instanceof ErrorReply);
   const givenUp = store.executor.begin(code, ['*'], context);
   assert.ok(givenUp instanceof PausedRead && open.size > 0);
   givenUp.close();
