@@ -120,3 +120,41 @@ test('a collection returns the memory of small objects to the system', async () 
   memory.collect();
   await eventually('the memory is returned', () => memory.residentBytes() - before < grownBytes / 2);
 });
+
+/** A process in which `values` MiB of the live memory can go to disk. */
+function withValues(live: number, values: number): { process: Process; drops: number[] } {
+  const process = new Process();
+  const drops: number[] = [];
+  let movable = values;
+  process.live = live;
+  process.guard.caches = {
+    moveValues(bytes) {
+      const moved = Math.min(movable, bytes / MIB);
+      movable -= moved;
+      process.live -= moved;
+      return moved * MIB;
+    },
+    allowValues: () => undefined,
+    dropOthers: () => drops.push(process.live),
+  };
+  return { process, drops };
+}
+
+test('values go to disk before writers are slowed down, and other caches only when those do not suffice', () => {
+  const { process, drops } = withValues(150, 40);
+  process.run(6_000, () => (process.live += 0.1));
+  assert.deepEqual([process.levels, drops], [[], []]);
+  process.run(6_000, () => (process.live += 0.1));
+  assert.deepEqual(process.levels, ['high', 'critical']);
+  assert.ok(drops.length > 0 && drops.every((live) => live > 224));
+});
+
+test('room is made for all that a request has announced, even if none of it is resident yet', () => {
+  const { process } = withValues(190, 100);
+  for (const mebibytes of [20, 40, 60, 80]) process.guard.expect(mebibytes * MIB);
+  assert.ok(process.live + 80 <= 240);
+  const { live } = process;
+  process.run(10);
+  process.guard.expect(20 * MIB);
+  assert.equal(process.live, live, 'the next request begins anew');
+});

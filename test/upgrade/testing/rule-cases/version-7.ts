@@ -8,6 +8,7 @@ import {
   growth,
   isKnown,
   multi,
+  script,
   watching,
   type Words,
 } from '../log-commands.ts';
@@ -110,6 +111,22 @@ function filterLimits(machines: StateMachines): void {
   assertSome(machines.apply(...inEachUnit(['BF.RESERVE', 'huge', '0.0001', '100000000'])), /ErrorReply/);
 }
 
+/** At this version, a request has one budget however much is free, and pays for deletions and overwritten values. */
+function fixedBudget(machines: StateMachines): void {
+  machines.apply(
+    ['kv.scriptmemory', String(2 << 20)],
+    ['kv.safequota', '100000000', '1'],
+    script("for i = 1, 6000 do redis.call('SET', i, i) end"),
+    ['SET', 'long', 'x'.repeat(1_500_000)],
+  );
+  const removal = (count: number): Words =>
+    script(`for i = 1, ${count} do redis.call('DEL', i) end return 'gone'`);
+  const overwrites = script("local last for i = 1, 30 do last = ('x'):rep(1e5):sub(2):upper() end");
+  for (const request of [removal(6_000), overwrites])
+    assertSome(machines.apply(request), /budget of 2097152 bytes: it has changed nothing, do the work/);
+  assertSome(machines.apply(removal(5_000), multi(['GET', 'long'])), /gone/);
+}
+
 export const VERSION_7_CASES: readonly RuleCase[] = [
   { name: 'every option of Bloom filters, aggregations and the newer streams', since: 7, run: everyOption },
   { name: 'cursors', since: 7, run: cursors },
@@ -118,5 +135,6 @@ export const VERSION_7_CASES: readonly RuleCase[] = [
   { name: 'deliveries of blocking pops', since: 7, run: deliveries },
   { name: 'pops that are not protected', since: 7, run: unprotectedPops },
   { name: 'watches of absent keys', since: 7, run: exactWatches },
+  { name: 'the fixed memory budget', since: 7, run: fixedBudget },
   { name: 'the limits of Bloom filters', since: 7, run: filterLimits },
 ];
