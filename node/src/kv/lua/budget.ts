@@ -25,7 +25,7 @@ export class BudgetExceeded extends Error {
     this.resource = resource;
     this.limit =
       resource === 'steps'
-        ? budget.stepsMax
+        ? budget.firstSteps
         : Math.min(bytesMax, footprint.bytesMax, budget.bytes < 0 ? budget.bytesMax : UNLIMITED);
   }
 }
@@ -36,10 +36,11 @@ const STRING_BYTES_MAX = 500 * 1024 * 1024;
 /** The budget outside of a run, which is used to build the libraries at startup. */
 export const UNLIMITED = Number.POSITIVE_INFINITY;
 
-/** `steps` and `bytes` are what is left. */
+/** `steps` and `bytes` are what is left. `firstSteps` is `stepsMax` without extensions. */
 export const budget = {
   steps: UNLIMITED,
   stepsMax: UNLIMITED,
+  firstSteps: UNLIMITED,
   nextCheckSteps: 0,
   bytes: UNLIMITED,
   bytesMax: UNLIMITED,
@@ -98,6 +99,15 @@ const FREE_LIST_LENGTH_MAX = 32;
 /** A step is about as much work as one simple operation of the language. */
 export function spendSteps(count: number): void {
   if ((budget.steps -= count) < budget.nextCheckSteps) checkSteps();
+}
+
+/** Raises the limit of steps by this share of the limit with which the run began. */
+export function extendSteps(share: number): void {
+  const count = Math.floor(share * budget.firstSteps);
+  budget.steps += count;
+  budget.stepsMax += count;
+  budget.nextCheckSteps += count;
+  footprint.overheadFromSteps += count;
 }
 
 function checkSteps(): void {
@@ -196,7 +206,7 @@ export function footprintBytes(): number {
 }
 
 export function resetBudget(settings: BudgetSettings): void {
-  budget.steps = budget.stepsMax = settings.steps;
+  budget.steps = budget.stepsMax = budget.firstSteps = settings.steps;
   budget.nextCheckSteps = Math.max(0, settings.steps - CHECK_INTERVAL_STEPS);
   budget.bytes = budget.bytesMax = settings.bytes;
   footprint.bytes = footprint.heldBytes = 0;

@@ -23,6 +23,12 @@ export const STORED_LIBRARY_BYTES_MAX = 8 * MIB;
 /** A slow processor takes this many steps in a millisecond. It is also the rate of `os.clock`. */
 export const STEPS_PER_MS = 100_000;
 
+/**
+ * A script gets a further work budget for deleting this many keys, which by default is ten simple calls for each.
+ * A library can thus remove a whole backlog at once, and the number of keys still bounds a runaway script.
+ */
+export const DELETIONS_PER_WORK_BUDGET = 200_000;
+
 /** Compiling this many bytes counts as one unit of work. */
 export const COMPILED_BYTES = 2;
 

@@ -130,7 +130,7 @@ export function withinBudget<Result extends Reply | object>(
           if (!store.units.isInTransaction && store.units.exceedsCeiling) throw CEILING_REACHED;
           return result;
         } finally {
-          usedSteps = steps - Math.max(0, budget.steps);
+          usedSteps = budget.stepsMax - Math.max(0, budget.steps);
           usedBytes = footprintBytes();
         }
       });

@@ -1,7 +1,7 @@
 /**
  * Stands in for a connection during one run of a script: it checks the script's commands and executes them.
  */
-import { budget, footprintBytes, spendHeld, spendSteps, spendString } from '../lua/budget.ts';
+import { budget, extendSteps, footprintBytes, spendHeld, spendSteps, spendString } from '../lua/budget.ts';
 import { detached, interned, substrings } from '../lua/shared-strings.ts';
 import type { LuaValue } from '../lua/values.ts';
 import { refuseLongKey } from '../declaration/command-keys.ts';
@@ -16,6 +16,7 @@ import type { GrowthRefusals, StoreRules, StoreScope } from '../scope/store-scop
 import { commandOverheadBytes } from './command-overhead.ts';
 import { findStandIn, NOT_ALLOWED, type StandIn } from './connection-commands.ts';
 import type { ScriptProtocol } from './conversions.ts';
+import { DELETIONS_PER_WORK_BUDGET } from './limits.ts';
 import { isLockRenewal } from './lock-renewal.ts';
 import { isOverWorkBudget, refuseCount } from '../work/budgets.ts';
 
@@ -216,7 +217,11 @@ export class ScriptClient implements ScriptCaller<StoreScope> {
       this.#growthRefusals = undefined;
     context.random = nextRandom(context.random);
     store.rehearsal.noteCall(command, args);
-    return store.rules.executeInScript(this, command, args);
+    const deletedBefore = store.units.deletedKeys;
+    const reply = store.rules.executeInScript(this, command, args);
+    const deleted = store.units.deletedKeys - deletedBefore;
+    if (deleted > 0) extendSteps(deleted / DELETIONS_PER_WORK_BUDGET);
+    return reply;
   }
 
   executeAndSpendSteps(command: Command, args: readonly string[]): Reply {

@@ -160,6 +160,16 @@ test('one script can delete all keys of a full store, or be rolled back after th
   assert.equal(setSmall(caller, 0), OK);
 });
 
+test('deleting existing keys extends the work budget, and deleting new ones does not', () => {
+  const caller = new AccountCaller(64 * MIB, 16 * MIB);
+  for (let at = 0; at < 20_000; at += 1) setSmall(caller, at);
+  // The budget is 2 s of the script's clock, and the extension a tenth of that.
+  const spend = (deletes: string): Reply =>
+    caller.setWorkBudget(200_000_000).run(`for i = 0, 19999 do ${deletes} end while os.clock() < 2.1 do end`);
+  assert.equal(spend("redis.call('DEL', 'k:' .. i)"), null);
+  assert.match(messageOf(spend("redis.call('SET', 'new', 1) redis.call('DEL', 'new')")), /200000000 steps/);
+});
+
 test('a large request needs room for its pieces and for its arguments', () => {
   const caller = new AccountCaller(8 * MIB, 4 * MIB);
   const begin = (id: string, mebibytes: number): Reply =>

@@ -157,6 +157,11 @@ export class AtomicUnits implements AtomicUnitLimits {
     );
   }
 
+  /** See `UndoJournal.deletedKeys`. */
+  get deletedKeys(): number {
+    return this.#shared.databases.journal?.deletedKeys ?? 0;
+  }
+
   /** What scripts of version 3 are charged for the copies that a rollback needs. */
   get undoBytes(): number {
     return this.#shared.databases.journal?.bytes ?? 0;

@@ -38,6 +38,8 @@ export class UndoJournal implements PageJournal {
   keptBytes = 0;
   /** An estimate of the journal's own memory in the JavaScript heap. It is the same on every replica. */
   overheadBytes = 0;
+  /** The keys that were deleted as they had been at the start. Older cluster versions count none. */
+  deletedKeys = 0;
   /** Whether the commit will give deliveries to another name, which has none so far. */
   movesDeliveries = false;
   /** The store's revision at the start. A record with a higher one is already in the journal. */
@@ -161,6 +163,7 @@ export class UndoJournal implements PageJournal {
     if (record.type === 'string') this.bytes += 2 * record.valueBytes;
     const isFirstChange = heap.modifyRevisionOf(id) <= this.#revision;
     if (isFirstChange && change === 'removal' && this.#chargesDeletionsExactly) {
+      this.deletedKeys += 1;
       this.overheadBytes += DELETED_BYTES + (heap.pointsToPages(id) ? REMOVED_BYTES : 0);
     } else {
       if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
