@@ -49,6 +49,7 @@ interface StoreFigures {
   readonly version: number;
   readonly safeQuotaBytes: number;
   readonly dataBytes: number;
+  readonly argumentsBytes: number;
 }
 
 export class NaiveScripts {
@@ -114,12 +115,12 @@ export class NaiveScripts {
 
   /** No simulated volume has room for data. */
   get memoryBytes(): number {
-    const { version, safeQuotaBytes, dataBytes } = this.#store();
+    const { version, safeQuotaBytes, dataBytes, argumentsBytes } = this.#store();
     if (version < 8 || safeQuotaBytes === Infinity) return this.budgetBytes;
     return Math.min(
       1024 * MIB,
       4 * this.budgetBytes,
-      this.budgetBytes + Math.max(0, safeQuotaBytes - dataBytes),
+      this.budgetBytes + Math.max(0, safeQuotaBytes - dataBytes) - argumentsBytes,
     );
   }
 

@@ -214,6 +214,7 @@ export class NaiveStore {
     version: this.agreedVersion,
     safeQuotaBytes: this.#safeQuotaBytes,
     dataBytes: this.bytes,
+    argumentsBytes: this.uploads.runningBytes,
   }));
   readonly uploads = new NaiveUploads();
   readonly eviction = new NaiveEviction();

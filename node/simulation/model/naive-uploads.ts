@@ -19,6 +19,8 @@ interface Upload {
 }
 
 export class NaiveUploads {
+  /** The memory of the request that is being executed. */
+  runningBytes = 0;
   #uploads: Upload[] = [];
   /** The stamps of the previous batch and of the one before it. */
   #stamps = [0, 0];
@@ -57,7 +59,11 @@ export class NaiveUploads {
     this.#uploads = this.#uploads.filter((each) => each !== upload);
     if (code === DROP_UPLOAD_CODE) return OK;
     const isWhole = code === RUN_CODE && upload !== undefined && upload.text.length === upload.bytes;
-    return isWhole ? run(Number(first), argumentsIn(upload.text)) : LOST;
+    if (!isWhole) return LOST;
+    this.runningBytes = upload.memory;
+    const reply = run(Number(first), argumentsIn(upload.text));
+    this.runningBytes = 0;
+    return reply;
   }
 
   #begin(id: string, bytes: number, memory: number, budgetBytes: number): Reply {

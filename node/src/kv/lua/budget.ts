@@ -147,10 +147,24 @@ export function pinAllocated(): void {
   pinGenerations(luaBytes());
 }
 
-/** Like `kept`, if the function `self` assigns a variable of an outer function. */
-export function keptOutside<Value>(value: Value, self: object): Value {
+/** For the variables of a block that functions capture. Any function made in the block may keep all of them. */
+export function spendContext(count: number): void {
+  // The second half is for the readers that `keptCaptured` takes.
+  const bytes = generations.clock === 0 ? count : 2 * count;
+  generations.contextBytes += bytes;
+  spendBytes(bytes);
+}
+
+/** For the first value of such a variable. */
+export function captured<Value>(value: Value): Value {
+  if (typeof value === 'string' || typeof value === 'object') pinGenerations(luaBytes());
+  return value;
+}
+
+/** Like `kept`, for a later value of such a variable. `read` returns whatever value it has then. */
+export function keptCaptured<Value>(value: Value, read: () => unknown): Value {
   if (generations.clock > 0 && (typeof value === 'string' || typeof value === 'object'))
-    generations.changed.add(self);
+    generations.changed.add(read);
   return kept(value);
 }
 

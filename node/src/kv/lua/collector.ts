@@ -4,15 +4,15 @@
  *
  * The variables of a JavaScript frame are visible only to that frame. A function therefore measures, at the end
  * of a loop iteration, what is left of all that was allocated since it was entered. Those values are reachable
- * from its own variables, or from an older table or function that has changed since. A string counts once for
- * each reference, so the result is an upper bound.
+ * from its own variables, or from an older table or a captured variable that has changed since. A string counts
+ * once for each reference, and a captured variable as if it lived for ever, so the result is an upper bound.
  */
 import { footprintBytes, luaBytes, roomBytes, settleLuaBytes, spendSteps } from './budget.ts';
 import { Coroutine, ResumableFunction } from './coroutines.ts';
 import { generations } from './generations.ts';
 import { Iteration } from './iteration.ts';
 import { flattened } from './shared-strings.ts';
-import { CAPTURES, HostClosure, LuaFunction, LuaOpaque, LuaTable, type LuaValue } from './values.ts';
+import { HostClosure, LuaFunction, LuaOpaque, LuaTable, type LuaValue } from './values.ts';
 
 /** A collection is due when the run has doubled since the last one, or has taken half of the room that it had. */
 const GROWTH_BYTES_MIN = 4 * 1024 * 1024;
@@ -20,9 +20,8 @@ const GROWTH_BYTES_MIN = 4 * 1024 * 1024;
 const GROWTH_SHARE_MIN = 1 / 64;
 const VALUE_STEPS = 4;
 const STRING_BYTES = 32;
-/** A function with its context, or a proxy. */
+/** A function or a proxy. */
 const OBJECT_BYTES = 128;
-const CAPTURE_BYTES = 48;
 
 /** One call of a function that has loops. */
 export class Generation {
@@ -39,7 +38,7 @@ export class Generation {
     const olderBytes = Math.max(this.olderBytes, generations.pinnedBytes);
     if (generations.clock > 0) {
       const youngBytes = new Marking(Math.max(this.clock, generations.pinnedClock)).measure(variables);
-      settleLuaBytes(olderBytes + youngBytes + staleBytes);
+      settleLuaBytes(olderBytes + youngBytes + generations.contextBytes + staleBytes);
     }
     this.#dueBytes = dueAfter(Math.max(GROWTH_BYTES_MIN, luaBytes() - olderBytes));
   }
@@ -72,8 +71,8 @@ class Marking {
     }
     spendSteps(VALUE_STEPS * changed.size);
     for (const each of changed) {
-      if (each instanceof LuaFunction) this.#visit(each);
-      else if (!this.#isYoung(each as LuaTable)) this.#pending.push(each as LuaTable);
+      if (!(each instanceof LuaTable)) this.#visitCaptured(each as () => LuaValue);
+      else if (!this.#isYoung(each)) this.#pending.push(each);
     }
     for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) this.#enter(next);
     // The set must not keep garbage alive for which the script no longer pays.
@@ -81,6 +80,13 @@ class Marking {
       for (const each of changed)
         if (each instanceof LuaTable && this.#isYoung(each) && each.mark !== this.#mark) changed.delete(each);
     return this.#bytes;
+  }
+
+  /** A string counts twice, because V8 copies one that was appended to when it is next read. */
+  #visitCaptured(read: () => LuaValue): void {
+    const value = read();
+    this.#bytes += OBJECT_BYTES + (typeof value === 'string' ? value.length : 0);
+    this.#visit(value);
   }
 
   #isYoung(table: LuaTable): boolean {
@@ -104,11 +110,11 @@ class Marking {
   #enter(value: LuaTable | LuaFunction | LuaOpaque): void {
     if (value instanceof Coroutine || value instanceof ResumableFunction) {
       this.#bytes = Infinity;
+    } else if (value instanceof HostClosure) {
+      this.#bytes += OBJECT_BYTES + value.stateBytes;
+      value.captures.forEach(this.#visit);
     } else if (value instanceof LuaFunction) {
-      const captures = capturesOf(value);
-      this.#bytes += OBJECT_BYTES + CAPTURE_BYTES * captures.length;
-      if (value instanceof HostClosure) this.#bytes += value.stateBytes;
-      captures.forEach(this.#visit);
+      this.#bytes += OBJECT_BYTES;
       this.#visit(value.environment);
     } else {
       if (value instanceof LuaTable) value.visitContents(this.#visit);
@@ -116,9 +122,4 @@ class Marking {
       this.#visit(value.metatable);
     }
   }
-}
-
-function capturesOf(closure: LuaFunction): readonly LuaValue[] {
-  if (closure instanceof HostClosure) return closure.captures;
-  return closure.environment === undefined ? [] : (closure.body(CAPTURES, closure) as readonly LuaValue[]);
 }

@@ -11,7 +11,9 @@ export const generations = {
   pinnedBytes: 0,
   /** Whether substrings are copies. The sources of earlier ones count as pinned. */
   copiesParts: false,
-  /** The tables that were changed in a later generation than their own, and the functions that assigned upvalues. */
+  /** The memory of all captured variables so far, without their values. It is never collected. */
+  contextBytes: 0,
+  /** The tables that were changed in a later generation than their own, and the readers of assigned variables. */
   changed: new Set<object>(),
 };
 
@@ -26,6 +28,7 @@ export function pinGenerations(bytes: number): void {
 export function resetGenerations(collects: boolean, pinnedBytes: number): void {
   generations.clock = generations.pinnedClock = Number(collects);
   generations.pinnedBytes = pinnedBytes;
+  generations.contextBytes = 0;
   generations.copiesParts = false;
   forgetChanges();
 }

@@ -1,5 +1,15 @@
 /** Everything that compiled code can refer to. */
-import { kept, keptOutside, luaBytes, reclaimGarbage, spendBytes, spendList, spendSteps } from './budget.ts';
+import {
+  captured,
+  kept,
+  keptCaptured,
+  luaBytes,
+  reclaimGarbage,
+  spendBytes,
+  spendContext,
+  spendList,
+  spendSteps,
+} from './budget.ts';
 import { errorAt } from './call-stack.ts';
 import type { Site } from './site.ts';
 import { call, requestCall, tailCall } from './calls.ts';
@@ -22,7 +32,6 @@ import {
 } from './operators.ts';
 import {
   allResults,
-  CAPTURES,
   firstResult,
   type FunctionBody,
   LuaFunction,
@@ -39,7 +48,6 @@ const RESUMABLE_CLOSURE_BYTES = 512;
 const RESUMABLE_CLOSURE_STEPS = 200;
 
 export const RUNTIME = {
-  CAPTURES,
   Generation,
   Iteration,
   LuaTable,
@@ -49,6 +57,7 @@ export const RUNTIME = {
   arithmetic,
   assign,
   call,
+  captured,
   closure,
   concat,
   countedTable,
@@ -57,7 +66,7 @@ export const RUNTIME = {
   firstResult,
   index,
   kept,
-  keptOutside,
+  keptCaptured,
   lengthOf,
   lessOrEqual,
   lessThan,
@@ -69,7 +78,7 @@ export const RUNTIME = {
   resumableClosure,
   setElements,
   setField,
-  spendBytes,
+  spendContext,
   spendSteps,
   tailCall,
   withResults,

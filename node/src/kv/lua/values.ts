@@ -42,9 +42,6 @@ export class LuaFunction {
   }
 }
 
-/** A compiled function that gets this array as its arguments returns the values of its upvalues instead. */
-export const CAPTURES: LuaValue[] = [];
-
 /** A host function that keeps values of the script alive. */
 export class HostClosure extends LuaFunction {
   readonly captures: readonly LuaValue[];

@@ -7,7 +7,7 @@ import type { CompilingCosts } from '../lua/compiler/compiling-costs.ts';
 import { type ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { StoreScope } from '../scope/store-scope.ts';
 import { COMPILED_BYTES } from './limits.ts';
-import { footprintBytesMax } from './memory-budget.ts';
+import { compilingBytesMax } from './memory-budget.ts';
 import { type Template, templateOf, translate, type Translation } from './script-template.ts';
 import { withoutShebang } from './shebang.ts';
 
@@ -72,7 +72,7 @@ export class CompiledChunks {
   get(store: StoreScope, text: string): Compiled {
     if (store.rules.compilingCosts !== this.#costs) this.clear();
     this.#costs = store.rules.compilingCosts;
-    const bytesMax = footprintBytesMax(store);
+    const bytesMax = compilingBytesMax(store);
     const compiled = this.#byText.get(text) ?? this.#compile(store, text, bytesMax);
     if (compiled.compilingBytes > bytesMax) throw new TooComplex(bytesMax);
     return compiled;

@@ -14,6 +14,10 @@ export function footprintBytesMax(store: StoreScope): number {
   return isTooSmall && !isExemptFromBudget(state) ? Math.min(agreed, affordableBytes) : agreed;
 }
 
+export function compilingBytesMax(store: StoreScope): number {
+  return store.account.isKept ? store.account.compilingBytesMax : footprintBytesMax(store);
+}
+
 /**
  * Returns the number of steps during which the host's overhead is not charged. Release 0.2.0 did not count
  * this overhead, which can double the size of small tables. A larger budget would also admit the scripts of

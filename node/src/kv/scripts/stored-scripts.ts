@@ -13,7 +13,7 @@ import { ErrorReply, limitError } from '../../../lib/redis/reply.ts';
 import type { StoreRules, StoreScope } from '../scope/store-scope.ts';
 import { CompiledChunks, refuseLength, sha1, TooComplex } from './compiled-chunks.ts';
 import { COMPILED_BYTES, STORED_SCRIPTS_BYTES_MAX, STORED_SCRIPTS_MAX } from './limits.ts';
-import { footprintBytesMax } from './memory-budget.ts';
+import { compilingBytesMax } from './memory-budget.ts';
 import type { Script } from './run-script.ts';
 import { parseScriptFlags, withoutShebang } from './shebang.ts';
 
@@ -114,7 +114,7 @@ function refuseScript(
 
 function scriptOf(store: StoreScope, sha: string, text: string): Script | ErrorReply {
   store.work.charge((text.length - withoutShebang(text).length) / SHEBANG_BYTES_PER_WORK);
-  if (text === last?.text && last.rules === store.rules && last.compilingBytes <= footprintBytesMax(store))
+  if (text === last?.text && last.rules === store.rules && last.compilingBytes <= compilingBytesMax(store))
     return last.script;
   const flags = parseScriptFlags(text);
   if (flags instanceof ErrorReply) return flags;

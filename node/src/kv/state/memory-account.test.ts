@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memoryBudget } from '../../../lib/memory/budget.ts';
 import { ErrorReply, OK, type Reply } from '../../../lib/redis/reply.ts';
+import { tinyTier } from '../heap/cold/testing/memory-runs.ts';
+import { Store } from '../store.ts';
 import { Caller } from '../testing/caller.ts';
 import { queued } from '../testing/commands.arbitrary.ts';
 import { INTERNAL } from '../wrappers/internal-codes.ts';
@@ -18,9 +20,9 @@ class AccountCaller extends Caller {
   constructor(
     dataBytes: number,
     budgetBytes: number,
-    { volumeBytes = 100 * dataBytes, clientBytes = 0 } = {},
+    { volumeBytes = 100 * dataBytes, clientBytes = 0, store = new Store() } = {},
   ) {
-    super();
+    super(store);
     setScriptMemory(this.store.state, budgetBytes);
     setSafeQuota(this.store.state, [dataBytes, 1, volumeBytes, clientBytes].map(String));
   }
@@ -158,6 +160,43 @@ test('one script can delete all keys of a full store, or be rolled back after th
   assert.equal(caller.call('DBSIZE'), 0);
   assert.equal(caller.store.storage.records.heap.count, 0);
   assert.equal(setSmall(caller, 0), OK);
+});
+
+test('the copies for a rollback go to disk, so a script can overwrite or pop more than the memory holds', () => {
+  const caller = new AccountCaller(2 * MIB, 2 * MIB, { store: new Store(undefined, 0, tinyTier(2 * MIB)) });
+  const { store } = caller;
+  const textOf = (at: number): string => String(at).padEnd(4_000, 'x');
+  for (let at = 0; at < 3_000; at += 1) {
+    caller.words('SET', `k:${at}`, textOf(at));
+    caller.words('RPUSH', 'list', textOf(at));
+  }
+  let highestBytes = 0;
+  store.scripts.onLog = () => (highestBytes = store.reclaimer.takenBytes);
+  const script =
+    "for i = 0, 2999 do redis.call('SET', 'k:' .. i, 'done') redis.call('LPOP', 'list') end redis.log(2, '')";
+  assert.match(messageOf(caller.run(`${script} ${RUNAWAY}`)), /has changed nothing/);
+  assert.ok(highestBytes > 0 && highestBytes < 4 * MIB, `${highestBytes}`);
+  assert.deepEqual(
+    [caller.call('GET k:2999'), caller.call('LINDEX list 2000')],
+    [textOf(2_999), textOf(2_000)],
+  );
+
+  store.state.growth = { quotaBytes: 0, diskFull: true };
+  assert.match(messageOf(caller.run(`redis.call('DEL', 'none') ${script}`)), /budget of \d+ bytes/);
+  store.state.growth = { quotaBytes: 0, diskFull: false };
+  caller.nowMs += 1_000_000;
+  assert.equal(caller.run(script), null);
+  while (store.reclaimer.reclaim());
+  assert.equal(store.storage.records.heap.count, 3_000);
+});
+
+test('a script that has been loaded can be called however full the store becomes', () => {
+  const caller = new AccountCaller(4 * MIB, 2 * MIB);
+  const script = (lines: number): string => `local a = 0 ${'a = a + 1 '.repeat(lines)} return a`;
+  let lines = 100;
+  while (caller.run(script(lines + 100)) === lines + 100) lines += 100;
+  exhaust((at) => setSmall(caller, at));
+  assert.equal(caller.run(script(lines)), lines);
 });
 
 test('deleting existing keys extends the work budget, and deleting new ones does not', () => {

@@ -33,6 +33,14 @@ export const REQUEST_BUDGETS_MAX = 4;
 /** The share of the safe quota that cold values need: the cache of blocks, and the run that is being written. */
 const COLD_BUFFERS_SHARE = 3 / 20;
 
+/** What stays in memory of the copy of a page: its address, and its entry in the journal. */
+const MOVABLE_COPY_SHARE = 1 / 16;
+
+/** The real peak is about 0.6 of the estimate for compiling, so this takes what a full store leaves. */
+const COMPILING_BUDGETS = 3 / 2;
+/** A compiled library takes this many times its text. The cache of all libraries takes at most half a budget. */
+const COMPILED_LIBRARY_FACTOR = 32;
+
 interface AccountOwner {
   readonly state: ClusterState;
   readonly databases: {
@@ -75,6 +83,18 @@ export class MemoryAccount {
     return Math.floor(Math.min(Math.max(freeBytes, REQUEST_BUDGETS_MIN * budgetBytes), bytesMax));
   }
 
+  /** The share at which the copies for a rollback count, most of which can move to disk. 0 without an account. */
+  get copyShare(): number {
+    const quota = this.#quota();
+    if (quota === undefined) return 0;
+    return this.#canMoveValues(quota) ? MOVABLE_COPY_SHARE : 1;
+  }
+
+  /** The memory that compiling may take. It is fixed, so that code that has been loaded can always be called. */
+  get compilingBytesMax(): number {
+    return COMPILING_BUDGETS * this.budgetBytes;
+  }
+
   /** How much the state other than data may grow. */
   get stateRoomBytes(): number {
     return Math.max(0, Math.floor(this.freeBytes - LEFT_FREE.state * this.budgetBytes));
@@ -106,15 +126,17 @@ export class MemoryAccount {
   }
 
   #bytesBesideState({ bytes, clientBytes }: SafeQuota): number {
-    const { waits, deliveries, sessions, gateways, uploads } = this.#state;
+    const { waits, deliveries, sessions, gateways, uploads, definitions } = this.#state;
+    const { budgetBytes } = this;
     const stateBytes =
+      Math.min(COMPILED_LIBRARY_FACTOR * definitions.bytesOf('library'), budgetBytes / 2) +
       waits.bytes +
       deliveries.bytes +
       sessions.bytes +
       gateways.bytes +
       (uploads.size === 0 ? 0 : uploads.receivedBytes()) +
       this.#owner.databases.cursorBytes;
-    return bytes + this.budgetBytes - clientBytes - stateBytes;
+    return bytes + budgetBytes - clientBytes - stateBytes;
   }
 
   /** The memory that the data needs once its values have made way. */

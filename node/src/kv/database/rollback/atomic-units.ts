@@ -54,7 +54,10 @@ export class AtomicUnits implements AtomicUnitLimits {
   #transaction: OpenTransaction | undefined;
   #isInScript = false;
   /** The size of the data when the journal was opened, and the room that it had then (`Quota.memoryRoomBytes`). */
-  #freeDataBytes = 0;
+  #usedBytes = 0;
+  #roomBytes = 0;
+  /** `MemoryAccount.copyShare` at that time. */
+  #copyShare = 0;
   /** `requestBytesMax` when the journal was opened. */
   #requestBytesMax = 0;
   #argumentsBytes = 0;
@@ -152,9 +155,12 @@ export class AtomicUnits implements AtomicUnitLimits {
   get changesBytes(): number {
     const { journal } = this.#shared.databases;
     if (journal === undefined) return 0;
-    return (
-      journal.overheadBytes + Math.max(0, this.#quota.usedBytes + journal.keptBytes - this.#freeDataBytes)
-    );
+    const { overheadBytes, keptBytes, copiedBytes } = journal;
+    const grownBytes = this.#quota.usedBytes + keptBytes - this.#usedBytes;
+    if (this.#copyShare === 0) return overheadBytes + Math.max(0, grownBytes - this.#roomBytes);
+    // A value that has shrunk pays for nothing else, because it may have been on disk.
+    const bytes = Math.max(0, grownBytes - copiedBytes) + Math.ceil(this.#copyShare * copiedBytes);
+    return overheadBytes + Math.max(0, bytes - this.#roomBytes);
   }
 
   /** See `UndoJournal.deletedKeys`. */
@@ -316,7 +322,9 @@ export class AtomicUnits implements AtomicUnitLimits {
     databases.beginJournal(journal);
     const { freeBytes } = this;
     this.#requestBytesMax = account.requestBytesMax(freeBytes);
-    this.#freeDataBytes = this.#quota.usedBytes + (this.#quota.memoryRoomBytes(freeBytes) ?? 0);
+    this.#usedBytes = this.#quota.usedBytes;
+    this.#roomBytes = this.#quota.memoryRoomBytes(freeBytes) ?? 0;
+    this.#copyShare = account.copyShare;
     this.#startBytes = databases.usedBytes;
     this.#ceiling = 'general';
     const deferred = changes.defer();

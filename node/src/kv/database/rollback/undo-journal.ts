@@ -36,6 +36,8 @@ export class UndoJournal implements PageJournal {
   bytes = 0;
   /** An estimate of the size of the old values. It is also the same on every replica. */
   keptBytes = 0;
+  /** The part of it that has been copied. The rest has left the data size, and stays where it was. */
+  copiedBytes = 0;
   /** An estimate of the journal's own memory in the JavaScript heap. It is the same on every replica. */
   overheadBytes = 0;
   /** The keys that were deleted as they had been at the start. Older cluster versions count none. */
@@ -81,6 +83,7 @@ export class UndoJournal implements PageJournal {
   }
 
   commit(): void {
+    this.#copies.release();
     this.#first?.commit();
     this.#others?.forEach((database) => database.commit());
     if (this.#onCommit !== undefined) for (const action of this.#onCommit) action();
@@ -100,6 +103,7 @@ export class UndoJournal implements PageJournal {
     for (const action of this.#onUndo?.toReversed() ?? []) action();
     this.#first?.undo();
     this.#others?.forEach((database) => database.undo());
+    this.#copies.release();
   }
 
   afterCommit(action: () => void): void {
@@ -124,7 +128,12 @@ export class UndoJournal implements PageJournal {
       for (let index = Math.floor(offset / PIECE_BYTES); index * PIECE_BYTES < end; index += 1)
         kept.add(index);
     }
-    this.keptBytes += (kept.size - before) * PIECE_BYTES;
+    this.#countCopied((kept.size - before) * PIECE_BYTES);
+  }
+
+  #countCopied(bytes: number): void {
+    this.keptBytes += bytes;
+    this.copiedBytes += bytes;
   }
 
   keyCreated(records: Records, key: string): void {
@@ -150,7 +159,7 @@ export class UndoJournal implements PageJournal {
     const uncopiedBytes = this.#uncopied?.get(owner) ?? sizeBytes;
     const copiedBytes = Math.min(uncopiedBytes, bytes);
     (this.#uncopied ??= new SmallMap()).set(owner, uncopiedBytes - copiedBytes);
-    this.keptBytes += copiedBytes;
+    this.#countCopied(copiedBytes);
   }
 
   /**
@@ -169,7 +178,9 @@ export class UndoJournal implements PageJournal {
       if (isFirstChange) this.overheadBytes += CHANGED_BYTES + record.key.length;
       if (change === 'removal') this.overheadBytes += REMOVED_BYTES;
     }
-    this.keptBytes += this.#partOf(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
+    const keptBytes = this.#partOf(heap)?.keepRecord(record, change, isFirstChange) ?? 0;
+    if (isFirstChange && change === 'removal') this.countFreed(keptBytes);
+    else this.#countCopied(keptBytes);
     const copiedBytes = isFirstChange ? heap.valueBytesOf(id) : 0;
     this.bytes += copiedBytes;
     return copiedBytes;

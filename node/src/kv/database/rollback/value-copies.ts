@@ -1,6 +1,6 @@
 /**
- * Short-lived copies of values, outside of the JavaScript heap. Copies in the record heap would leave gaps
- * there, which are costly to close.
+ * Short-lived copies of values, outside of the JavaScript heap. The first ones go to buffers, because copies in
+ * the record heap leave gaps there, which are costly to close. Later ones are records, which can move to disk.
  */
 import type { RecordHeap } from '../../heap/record-heap.ts';
 
@@ -11,11 +11,23 @@ const BUFFER_BYTES = 256 * 1024;
 const HEAP_BYTES_MAX = 16 * 1024;
 const HEAP_ITEM_BYTES = 128;
 
-export interface ValueCopy {
+/** Beyond this total, only values of up to `SHORT_BYTES_MAX` go to buffers. */
+const BUFFERED_BYTES_MAX = 2 * 1024 * 1024;
+const SHORT_BYTES_MAX = 64;
+
+interface BufferedCopy {
   readonly buffer: Buffer;
   readonly start: number;
   readonly end: number;
 }
+
+interface RecordCopy {
+  readonly buffer: undefined;
+  readonly heap: RecordHeap;
+  readonly id: number;
+}
+
+export type ValueCopy = BufferedCopy | RecordCopy;
 
 let first: Buffer | undefined;
 
@@ -27,6 +39,8 @@ export class ValueCopies {
   #buffer = (first ??= Buffer.allocUnsafeSlow(BUFFER_BYTES));
   #used = 0;
   #heapBytes = 0;
+  #bufferedBytes = 0;
+  #records: RecordCopy[] | undefined;
 
   /**
    * Returns whether the caller may keep this many more bytes in the JavaScript heap, and counts them if so.
@@ -41,6 +55,12 @@ export class ValueCopies {
   /** Copies the value of a record or page. */
   add(heap: RecordHeap, id: number): ValueCopy {
     const length = heap.valueBytesOf(id);
+    if (length > SHORT_BYTES_MAX && this.#bufferedBytes + length > BUFFERED_BYTES_MAX) {
+      const copy = { buffer: undefined, heap, id: heap.copy(id) };
+      (this.#records ??= []).push(copy);
+      return copy;
+    }
+    this.#bufferedBytes += length;
     const isLong = length > BUFFER_BYTES / 8;
     if (!isLong && this.#used + length > BUFFER_BYTES) {
       this.#buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
@@ -52,8 +72,14 @@ export class ValueCopies {
     if (!isLong) this.#used += length;
     return { buffer, start, end: start + length };
   }
+
+  release(): void {
+    if (this.#records !== undefined) for (const { heap, id } of this.#records.splice(0)) heap.remove(id);
+  }
 }
 
-export function textOf({ buffer, start, end }: ValueCopy): string {
-  return buffer.latin1Slice(start, end);
+export function textOf(copy: ValueCopy): string {
+  return copy.buffer === undefined
+    ? copy.heap.valueOf(copy.id)
+    : copy.buffer.latin1Slice(copy.start, copy.end);
 }

@@ -51,7 +51,7 @@ export class FunctionCode {
   readonly #registers = new Set<string>(['m']);
   /** The temporaries and the declared variables of the innermost loop. */
   #written = new Set<string>();
-  /** The variables that are in scope. */
+  /** The variables that are in scope, and not captured. */
   readonly #variables: Variable[] = [];
   #collects = false;
   #steps = 0;
@@ -60,9 +60,9 @@ export class FunctionCode {
   #depthMax = 0;
   #operations = 0;
 
-  constructor(unit: Unit, upvalueCount: number) {
+  constructor(unit: Unit) {
     this.unit = unit;
-    this.#count(OPERATIONS.function + upvalueCount * OPERATIONS.listedName);
+    this.#count(OPERATIONS.function);
   }
 
   /** How many blocks are open. */
@@ -107,7 +107,7 @@ export class FunctionCode {
     write();
     this.#variables.length = outerVariables;
     this.#depth--;
-    const captures = this.#bytes > 0 ? `spendBytes(${this.#bytes});` : '';
+    const captures = this.#bytes > 0 ? `spendContext(${this.#bytes});` : '';
     this.#lines[place] = compact(`${head}{spendSteps(${this.#steps});${captures}`);
     this.#lines.push('}');
     this.#steps = outerSteps + 1;
@@ -171,10 +171,21 @@ export class FunctionCode {
   }
 
   declare(variable: Variable, value: string): void {
+    const name = this.variable(variable);
+    if (variable.isCaptured) {
+      this.#bytes += CAPTURED_VARIABLE_BYTES;
+      if (variable.isAssigned) this.#count(OPERATIONS.function);
+      const reader = variable.isAssigned ? `,v${variable.id}=()=>${name}` : '';
+      return this.emit(`let ${name}=captured(${value})${reader};`);
+    }
     this.#variables.push(variable);
-    if (variable.isCaptured) this.#bytes += CAPTURED_VARIABLE_BYTES;
-    else this.#written.add(this.variable(variable));
-    this.emit(`${variable.isCaptured ? 'let ' : ''}${this.use(variable)}=${value};`);
+    this.#written.add(name);
+    this.emit(`${this.use(variable)}=${value};`);
+  }
+
+  /** Code for a value that is assigned to the variable. */
+  kept({ isCaptured, id }: Variable, value: string): string {
+    return isCaptured ? `keptCaptured(${value},v${id})` : `kept(${value})`;
   }
 
   /** The flag that indicates that a variable has not been read since it was appended to. See `concat`. */

@@ -306,13 +306,12 @@ class Parser {
     const body = this.#statements();
     const levels = this.#deepestLevel - this.#level;
     this.#deepestLevel = Math.max(this.#deepestLevel, deepestBefore);
-    const { varargs, slotCount, upvalues } = this.#scope;
+    const { varargs, slotCount } = this.#scope;
     return {
       kind: 'function',
       parameters,
       argumentTable,
       usesVarargs: varargs === 'used',
-      upvalues: [...upvalues],
       slotCount,
       levels,
       body,

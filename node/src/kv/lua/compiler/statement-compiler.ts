@@ -16,12 +16,10 @@ import type {
 
 /** Code that makes a closure of the function, with the environment of `self`. */
 export function closureCode(node: FunctionNode, unit: Unit): string {
-  const code = new FunctionCode(unit, node.upvalues.length);
+  const code = new FunctionCode(unit);
   new StatementCompiler(code).functionBody(node);
   const head = unit.isResumable ? 'resumableClosure(function*' : 'closure(function';
-  const upvalues = node.upvalues.map((variable) => code.variable(variable));
-  const captures = `if(args===CAPTURES)return[${upvalues.join()}];`;
-  return `${head}(args,self){${captures}${code.text}},self.environment,${code.frameBytes(node.levels)})`;
+  return `${head}(args,self){${code.text}},self.environment,${code.frameBytes(node.levels)})`;
 }
 
 class StatementCompiler {
@@ -136,11 +134,8 @@ class StatementCompiler {
   /** Evaluates the table and the key now, and assigns later. */
   #setter(target: Target, line: number): (atom: string) => void {
     const code = this.#code;
-    if ('variable' in target) {
-      const keep = (atom: string): string =>
-        target.kind === 'local' ? `kept(${atom})` : `keptOutside(${atom},self)`;
-      return (atom) => code.emit(`${code.use(target.variable)}=${keep(atom)};`);
-    }
+    if ('variable' in target)
+      return (atom) => code.emit(`${code.use(target.variable)}=${code.kept(target.variable, atom)};`);
     const isGlobal = target.kind === 'global';
     const table = isGlobal ? 'self.environment' : this.#expressions.value(target.left);
     const key = isGlobal ? code.constant(target.name) : this.#expressions.value(target.key);
@@ -152,7 +147,7 @@ class StatementCompiler {
     const code = this.#code;
     const name = code.variable(variable);
     const flag = code.unseenFlag(variable);
-    code.emit(`${name}=kept(${this.#expressions.concat(value, code.store(name), flag)});`);
+    code.emit(`${name}=${code.kept(variable, this.#expressions.concat(value, code.store(name), flag))};`);
     if (flag !== undefined) code.emit(`${flag}=true;`, 0);
   }
 

@@ -21,8 +21,6 @@ export interface FunctionNode {
   /** The table `arg`, which exists in a function that declares `...` but does not use it. */
   readonly argumentTable: Variable | undefined;
   readonly usesVarargs: boolean;
-  /** The variables of outer functions that it or an inner function uses. */
-  readonly upvalues: readonly Variable[];
   readonly slotCount: number;
   /** The maximum nesting depth of blocks and expressions, including inner functions. */
   readonly levels: number;
