@@ -92,6 +92,6 @@ export function runInWorld<Options extends RunOptions>(
 }
 
 /** Runs until `fault` returns undefined, and throws its text as a violation if that takes too long. */
-export function eventually({ time }: World, fault: () => string | undefined): void {
-  within(time, RECOVERY_MS_MAX, 5, fault);
+export function eventually({ time }: World, fault: () => string | undefined, furtherMs = 0): void {
+  within(time, RECOVERY_MS_MAX + furtherMs, 5, fault);
 }

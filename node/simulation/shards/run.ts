@@ -25,6 +25,8 @@ import { StraySteps } from './stray-steps.ts';
 import { drawShardRunOptions, type ShardWorld, withClusterPort } from './world.ts';
 
 /** The faults end earlier if all splits have finished. */
+/** A handover waits for the pops in a restored backup, whose holder expires after this time. */
+const HOLDER_SILENCE_MS = 30_000;
 const FAULTS_MS_MAX = 300;
 /** In this fraction of the runs with the theme `splits`, a clock accident is the only fault. */
 const CLOCK_ACCIDENT_SHARE = 0.25;
@@ -161,8 +163,10 @@ class ShardsRun {
     world.trace.event('the faults end');
     world.isCalm = true;
     this.#faults.end();
-    eventually(world, () =>
-      driver.isDone ? undefined : this.#shards.stuck(driver.obstacle ?? 'the splits do not finish'),
+    eventually(
+      world,
+      () => (driver.isDone ? undefined : this.#shards.stuck(driver.obstacle ?? 'the splits do not finish')),
+      HOLDER_SILENCE_MS,
     );
     this.#listings.stop();
     for (const { workload } of this.#slots) workload.stop();
