@@ -74,7 +74,7 @@ export class Store implements StoreScope {
     this.mover = tier && new ColdMover(this, tier);
     this.#hashSeed = hashSeed;
     this.state = new VersionedState(sessionLimits);
-    this.effects = new Effects(this.state, () => this.units.requestBytesMax / 2);
+    this.effects = new Effects(this.state, () => this.units.memoryBudgetBytes / 2);
     this.account = new MemoryAccount(this);
     this.quota = new Quota(this);
     this.units = new AtomicUnits(this, this.quota);

@@ -26,7 +26,10 @@ export const LEFT_FREE = {
 /** Each kind of state may take this share of a budget in any case, so that one kind cannot lock out another. */
 export const ASSURED_STATE = 1 / 64;
 
-/** The bounds of a request, in memory budgets. The upper one keeps it within two thirds of the JavaScript heap. */
+/**
+ * The bounds of a request, in memory budgets. The upper one includes the other state, and keeps both within two
+ * thirds of the JavaScript heap.
+ */
 export const REQUEST_BUDGETS_MIN = 1 / 4;
 export const REQUEST_BUDGETS_MAX = 4;
 
@@ -79,7 +82,8 @@ export class MemoryAccount {
   requestBytesMax(freeBytes: number): number {
     const { budgetBytes } = this;
     if (freeBytes === Infinity) return budgetBytes;
-    const bytesMax = Math.min(REQUEST_BUDGETS_MAX * budgetBytes, SCRIPT_BUDGET_BYTES_MAX);
+    const heapBytes = Math.max(budgetBytes, REQUEST_BUDGETS_MAX * budgetBytes - this.#stateBytes());
+    const bytesMax = Math.min(heapBytes, SCRIPT_BUDGET_BYTES_MAX);
     return Math.floor(Math.min(Math.max(freeBytes, REQUEST_BUDGETS_MIN * budgetBytes), bytesMax));
   }
 
@@ -125,18 +129,22 @@ export class MemoryAccount {
     return quota?.isEnforced === true ? quota : undefined;
   }
 
-  #bytesBesideState({ bytes, clientBytes }: SafeQuota): number {
+  #bytesBesideState({ bytes }: SafeQuota): number {
+    return bytes + this.budgetBytes - this.#stateBytes();
+  }
+
+  #stateBytes(): number {
     const { waits, deliveries, sessions, gateways, uploads, definitions } = this.#state;
-    const { budgetBytes } = this;
-    const stateBytes =
-      Math.min(COMPILED_LIBRARY_FACTOR * definitions.bytesOf('library'), budgetBytes / 2) +
+    return (
+      (loggedSafeQuota(this.#state)?.clientBytes ?? 0) +
+      Math.min(COMPILED_LIBRARY_FACTOR * definitions.bytesOf('library'), this.budgetBytes / 2) +
       waits.bytes +
       deliveries.bytes +
       sessions.bytes +
       gateways.bytes +
       (uploads.size === 0 ? 0 : uploads.receivedBytes()) +
-      this.#owner.databases.cursorBytes;
-    return bytes + budgetBytes - clientBytes - stateBytes;
+      this.#owner.databases.cursorBytes
+    );
   }
 
   /** The memory that the data needs once its values have made way. */
