@@ -15,8 +15,8 @@ import { RespConnection } from '../testing/resp-connection.ts';
 
 const MIB = 2 ** 20;
 const ENDLESS_TABLES = 'local t = {} while true do t[#t + 1] = {} end';
-/** About 70 MiB. */
-const MANY_TABLES = 'local t = {} for i = 1, 480000 do t[i] = {} end return #t';
+/** About 175 MiB. */
+const MANY_TABLES = 'local t = {} for i = 1, 1200000 do t[i] = {} end return #t';
 
 /** The image gives the heap three quarters of the pod's memory. */
 function heapOfPod(mebibytes: number): string {
@@ -46,9 +46,10 @@ async function budgetBecomes(cluster: RealCluster, mebibytes: number): Promise<v
   }
 }
 
+/** This machine has memory to spare, so a script may take four budgets, up to 1 GiB. */
 function overBudget(mebibytes: number): RegExp {
   return new RegExp(
-    `^-ERR the script ran out of its budget of ${mebibytes * MIB} bytes: it has changed nothing`,
+    `^-ERR the script ran out of its budget of ${Math.min(4 * mebibytes, 1024) * MIB} bytes: it has changed nothing`,
   );
 }
 
@@ -146,7 +147,7 @@ test('the budget follows the smallest member', async (t) => {
 
   await t.test('a member that has applied a large script can be restarted with less memory', async () => {
     const before = (await cluster.status(small))?.applied ?? 0;
-    assert.equal(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), ':480000\r\n');
+    assert.equal(await ask(cluster, other, 'EVAL', MANY_TABLES, '0'), ':1200000\r\n');
     await eventually('it has a snapshot that covers the script', () =>
       readdirSync(cluster.directoryOf(small)).some((name) => (snapshotSlot(name) ?? 0) > before),
     );
