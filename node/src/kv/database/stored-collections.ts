@@ -80,7 +80,8 @@ export class StoredCollections implements CollectionStorage {
       this.#countCopiedPages(record, sizeBytes, grownBytes);
       records.addElementBytes(grownBytes);
     }
-    this.#waits.noteChange(this.#storage.index, record.key, mayHaveNewEntries(record, contents, before));
+    const concernsReads = (this.#waits.watched?.size ?? 0) > 0 && mayHaveNewEntries(record, contents, before);
+    this.#waits.noteChange(this.#storage.index, record.key, concernsReads);
     this.#writer.update(record, contents, before, edit);
   }
 

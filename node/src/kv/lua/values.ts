@@ -120,7 +120,8 @@ export class LuaTable {
 
   /** Must follow a change that `set` and `append` do not make, if it adds a value. */
   noteChange(): void {
-    if (this.birth < generations.clock) generations.changed.add(this);
+    // The host changes a read-only table only before a script begins.
+    if (this.birth < generations.clock && !this.isReadOnly) generations.changed.add(this);
   }
 
   /** Visits all values and keys, including the keys of removed fields. */
