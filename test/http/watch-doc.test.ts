@@ -40,10 +40,12 @@ async function outputOf(command: string, directory: string): Promise<string> {
 test('the examples of docs/reference/watch.md print what they say', async (t) => {
   const cluster = await RealCluster.start(t);
   const here = (text: string): string =>
-    text.replaceAll(/127\.0\.0\.1:83(79|80|81)|-p 63(79|80|81)/g, (match, http, redis) => {
-      const { httpPort, redisPort } = cluster.address(Number(http ?? redis) - 79);
-      return match.startsWith('-p') ? `-p ${redisPort}` : `127.0.0.1:${httpPort}`;
-    });
+    text
+      .replaceAll(
+        /127\.0\.0\.1:83(79|80|81)/g,
+        (_, port) => `127.0.0.1:${cluster.address(Number(port) - 79).httpPort}`,
+      )
+      .replace(/^redis-cli /, `redis-cli -p ${cluster.address(0).redisPort} `);
   const text = readFileSync(DOCUMENT, 'utf8');
   const [program = ''] = blocks(text, 'js');
   writeFileSync(path.join(cluster.directory, 'watch.js'), here(program));

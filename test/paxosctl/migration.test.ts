@@ -328,18 +328,18 @@ const STORIES: Readonly<Record<string, Story>> = {
     const following = await migration.follow();
     await migration.redis.pipeline([
       ['SET', 'before', '1'],
-      ['EVAL', "for _ = 1, 66000 do redis.call('INCR', 'count') end", '0'],
+      ['EVAL', "for _ = 1, 270000 do redis.call('INCR', 'count') end", '0'],
       ['SET', 'after', '1'],
     ]);
     const { code, error } = await following.ended;
     assert.equal(code, 1);
     assert.match(
       error,
-      /66000 commands, beginning with INCR "count", .*none of it was applied.*\n.*--split-transactions/,
+      /270000 commands, beginning with INCR "count", .*none of it was applied.*\n.*--split-transactions/,
     );
     assert.deepEqual(await call(ours, 'MGET', 'before', 'count', 'after'), ['1', null, null]);
     const continued = succeeded(await migration.begin('--switch', '--split-transactions').ended);
-    assert.match(continued.error, /warning: a transaction of 66000 commands is applied in several parts/);
+    assert.match(continued.error, /warning: a transaction of 270000 commands is applied in several parts/);
     await assertSameContents(ours, migration.redis);
   },
 

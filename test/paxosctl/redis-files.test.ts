@@ -157,16 +157,16 @@ test('files for and from Redis', { skip: !existsSync(REDIS) }, async (t) => {
   await t.test('a transaction that is too large changes nothing, unless it may be split', async (context) => {
     const small = await RealCluster.start(context, 1, SMALL_REPLICAS);
     const redisOfSmall = await connectTo(context, small.address(0).redisPort);
-    const lines = `SET before 1\nMULTI\n${'INCR count\n'.repeat(66_000)}EXEC\nSET after 1\n`;
+    const lines = `SET before 1\nMULTI\n${'INCR count\n'.repeat(270_000)}EXEC\nSET after 1\n`;
     const { code, error } = await paxosctlAt(small, [0], ['import'], { input: lines });
     assert.equal(code, 1);
     assert.match(
       error,
-      /lines 3 to 66002 was refused, and none of it .*up to line 1\)\n.*--split-transactions/,
+      /lines 3 to 270002 was refused, and none of it .*up to line 1\)\n.*--split-transactions/,
     );
     assert.deepEqual(await call(redisOfSmall, 'MGET', 'before', 'count', 'after'), ['1', null, null]);
     succeeded(await paxosctlAt(small, [0], ['import', '--split-transactions'], { input: lines }));
-    assert.deepEqual(await call(redisOfSmall, 'MGET', 'count', 'after'), ['66000', '1']);
+    assert.deepEqual(await call(redisOfSmall, 'MGET', 'count', 'after'), ['270000', '1']);
   });
 
   await t.test(

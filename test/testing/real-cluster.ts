@@ -85,7 +85,7 @@ export interface ClusterChoices {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Replicas with the smallest memory budget: 16 MiB for a request, and 65,536 commands in a transaction. */
+/** Replicas with the smallest memory budget: 16 MiB, which allows 262,144 commands in a transaction. */
 export const SMALL_REPLICAS: ClusterChoices = { environment: { NODE_OPTIONS: '--max-old-space-size=128' } };
 
 /** Replicas as in a small cluster on Kubernetes. */
