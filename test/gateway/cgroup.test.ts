@@ -17,12 +17,14 @@ const JOB = Buffer.from(`$${10 * MIB}\r\n${'j'.repeat(10 * MIB)}\r\n`);
 const skip = reasonToSkip();
 
 async function pushAndPop(port: number): Promise<void> {
-  const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true });
+  const socket = connect({ port, host: '127.0.0.1' });
   socket.write('*3\r\n$5\r\nRPUSH\r\n$4\r\njobs\r\n');
   socket.write(JOB);
-  const output = await buffer(socket.end('LPOP jobs\r\n'));
+  // A client that ends its input has given up a slow pop, so this one asks the server to close.
+  socket.write('LPOP jobs\r\nQUIT\r\n');
+  const output = await buffer(socket);
   assert.ok(
-    output.subarray(output.indexOf('\n') + 1).equals(JOB),
+    output.subarray(output.indexOf('\n') + 1, -'+OK\r\n'.length).equals(JOB),
     `OutputOnce: ${output.length} bytes arrived: ${output.subarray(0, 200).toString()}`,
   );
 }

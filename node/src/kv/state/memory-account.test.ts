@@ -63,6 +63,9 @@ function exhaust(request: (at: number) => Reply): string {
 /** All of such a key stays in memory. */
 const setSmall = (caller: Caller, at: number): Reply => caller.words('SET', `k:${at}`, '1', 'EX', '99999999');
 
+const textOf = (at: number): string => String(at).padEnd(4_000, 'x');
+const countingTo = (lines: number): string => `local a = 0 ${'a = a + 1 '.repeat(lines)} return a`;
+
 const assertNear = (bytes: number, expected: number): void =>
   assert.ok(Math.abs(bytes - expected) < 0.03 * expected, `${bytes} is near ${expected}`);
 
@@ -165,7 +168,6 @@ test('one script can delete all keys of a full store, or be rolled back after th
 test('the copies for a rollback go to disk, so a script can overwrite or pop more than the memory holds', () => {
   const caller = new AccountCaller(2 * MIB, 2 * MIB, { store: new Store(undefined, 0, tinyTier(2 * MIB)) });
   const { store } = caller;
-  const textOf = (at: number): string => String(at).padEnd(4_000, 'x');
   for (let at = 0; at < 3_000; at += 1) {
     caller.words('SET', `k:${at}`, textOf(at));
     caller.words('RPUSH', 'list', textOf(at));
@@ -192,11 +194,10 @@ test('the copies for a rollback go to disk, so a script can overwrite or pop mor
 
 test('a script that has been loaded can be called however full the store becomes', () => {
   const caller = new AccountCaller(4 * MIB, 2 * MIB);
-  const script = (lines: number): string => `local a = 0 ${'a = a + 1 '.repeat(lines)} return a`;
   let lines = 100;
-  while (caller.run(script(lines + 100)) === lines + 100) lines += 100;
+  while (caller.run(countingTo(lines + 100)) === lines + 100) lines += 100;
   exhaust((at) => setSmall(caller, at));
-  assert.equal(caller.run(script(lines)), lines);
+  assert.equal(caller.run(countingTo(lines)), lines);
 });
 
 test('deleting existing keys extends the work budget, and deleting new ones does not', () => {

@@ -24,13 +24,13 @@ export const LEFT_FREE = {
 } as const satisfies Record<Ceiling | 'writes' | 'state', number>;
 
 /** Each kind of state may take this share of a budget in any case, so that one kind cannot lock out another. */
-export const ASSURED_STATE = 1 / 64;
+const ASSURED_STATE = 1 / 64;
 
 /**
  * The bounds of a request, in memory budgets. The upper one includes the other state, and keeps both within two
  * thirds of the JavaScript heap.
  */
-export const REQUEST_BUDGETS_MIN = 1 / 4;
+const REQUEST_BUDGETS_MIN = 1 / 4;
 export const REQUEST_BUDGETS_MAX = 4;
 
 /** The share of the safe quota that cold values need: the cache of blocks, and the run that is being written. */

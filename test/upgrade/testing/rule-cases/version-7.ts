@@ -111,6 +111,9 @@ function filterLimits(machines: StateMachines): void {
   assertSome(machines.apply(...inEachUnit(['BF.RESERVE', 'huge', '0.0001', '100000000'])), /ErrorReply/);
 }
 
+const removal = (count: number): Words =>
+  script(`for i = 1, ${count} do redis.call('DEL', i) end return 'gone'`);
+
 /** At this version, a request has one budget however much is free, and pays for deletions and overwritten values. */
 function fixedBudget(machines: StateMachines): void {
   machines.apply(
@@ -119,8 +122,6 @@ function fixedBudget(machines: StateMachines): void {
     script("for i = 1, 6000 do redis.call('SET', i, i) end"),
     ['SET', 'long', 'x'.repeat(1_500_000)],
   );
-  const removal = (count: number): Words =>
-    script(`for i = 1, ${count} do redis.call('DEL', i) end return 'gone'`);
   const overwrites = script("local last for i = 1, 30 do last = ('x'):rep(1e5):sub(2):upper() end");
   for (const request of [removal(6_000), overwrites])
     assertSome(machines.apply(request), /budget of 2097152 bytes: it has changed nothing, do the work/);
