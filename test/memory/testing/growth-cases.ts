@@ -128,6 +128,30 @@ async function subscriptions(cluster: LimitedCluster): Promise<void> {
   assert.equal(await (await connect(cluster)).ask('EVAL', publish, '0'), ':0\r\n');
 }
 
+async function leakedConnections(cluster: LimitedCluster): Promise<void> {
+  const connection = await connect(cluster);
+  const leaked: RespConnection[] = [];
+  let reply: RawReply = '+PONG\r\n';
+  while (reply === '+PONG\r\n') {
+    const next = await RespConnection.open(portOf(cluster));
+    leaked.push(next);
+    reply = await next.ask('PING');
+  }
+  assert.ok(leaked.length > 3_000 && leaked.length < 5_000, `${leaked.length} connections were accepted`);
+  await until(
+    cluster,
+    'the connections are charged to the account',
+    async () => (await figure(connection, 'script_memory_available')) < 32 * MIB,
+  );
+  assert.equal(await connection.ask('SET', 'still', 'writable'), '+OK\r\n');
+  for (const each of leaked) each.close();
+  await until(
+    cluster,
+    'the memory is free again',
+    async () => (await figure(connection, 'script_memory_available')) > 64 * MIB,
+  );
+}
+
 /** A subscriber behind a gateway makes every replica keep the recent messages and notifications. */
 async function messageHistories(cluster: LimitedCluster): Promise<void> {
   const connection = await connect(cluster);
@@ -166,6 +190,7 @@ export const GROWTH_CASES: Readonly<Record<string, (cluster: LimitedCluster) => 
       const streams = names(`stream:${client}`, 1_000);
       return ['XREAD', 'BLOCK', '0', 'STREAMS', ...streams, ...streams.map(() => '$')];
     }),
+  'leaked connections are refused before they stop writes': leakedConnections,
   'the histories of messages fit beside a full store': messageHistories,
   'the subscriptions of all replicas together fit each of them': subscriptions,
   'a store that is full of indexed documents serves searches, takes snapshots and builds an index': (

@@ -114,7 +114,7 @@ export class MemoryAccount {
   dataSizeLeaving(budgets: number): number {
     const quota = this.#quota();
     if (quota === undefined) return Infinity;
-    const bytes = Math.max(0, Math.floor(this.#bytesBesideState(quota) - budgets * this.budgetBytes));
+    const bytes = Math.max(1, Math.floor(this.#bytesBesideState(quota) - budgets * this.budgetBytes));
     if (!this.#canMoveValues(quota)) return bytes >= quota.bytes ? Infinity : bytes;
     const { databases } = this.#owner;
     const { definitions } = this.#state;

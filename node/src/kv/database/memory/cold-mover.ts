@@ -1,7 +1,7 @@
 /**
  * Decides when the values of a store move to disk, and from which heap. Nothing moves while the data fits in
- * the memory for data, and nothing else needs that. Most steps run between commands. A command that outruns them takes steps itself, in
- * proportion to the memory that it takes.
+ * the memory for data, and nothing else needs that. Most steps run between commands. A command that outruns them
+ * takes steps itself, in proportion to the memory that it takes.
  */
 import { noteProgress } from '../../../../lib/progress-counter.ts';
 import type { ColdTier } from '../../heap/cold/cold-tier.ts';
