@@ -84,6 +84,8 @@ function damage(file = ''): void {
 
 test('a restart keeps the runs of its snapshot, and their space returns after a flush', async (t) => {
   const { cluster, port, directory } = await filled(t);
+  // SAVE replies before the previous snapshot is removed.
+  await eventually('one snapshot is left', () => filesIn(directory, 'snapshot').length === 1);
   assert(bytesIn(directory, 'snapshot') < 40 * MIB);
   await cluster.kill(0);
   const [oldest = ''] = filesIn(directory, 'cold');
