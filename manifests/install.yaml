@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/install.yaml
 #
-# sha256 of the chart's files: 2c4d3b4b9d0d032cb4d2633babfe73b42eb0e6edd013925fdd7ac2d88132f0fe
+# sha256 of the chart's files: cb73395ddb2747e5b8d9fc3a7207ae5f34fb89031fb1d064629108490752bd19
 ---
 apiVersion: v1
 kind: Namespace
@@ -88,7 +88,7 @@ spec:
     plural: paxosclusters
     singular: paxoscluster
     shortNames:
-      - pxc
+      - pxkv
     categories:
       - all
   versions:
@@ -4628,7 +4628,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 reason:
-                  description: The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it lists the effect on clients, if any, and then the cause or the operator's current action, as in QuorumLost,OOMKilled.
+                  description: The REASON column of kubectl get pxkv. It is Serving for a healthy cluster. Otherwise, it lists the effect on clients, if any, and then the cause or the operator's current action, as in QuorumLost,OOMKilled.
                   type: string
                   maxLength: 1024
                 message:

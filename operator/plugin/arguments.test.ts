@@ -9,7 +9,7 @@ const parse = (line: string): PluginArguments | string => parsePluginArguments(l
 test("options have kubectl's forms and stand anywhere", () => {
   for (const line of [
     '-n shop cli demo DEL a',
-    'cli -nshop pxc/demo DEL a',
+    'cli -nshop pxkv/demo DEL a',
     'cli demo -n=shop DEL a',
     'cli demo DEL a --namespace shop',
     'cli demo --namespace=shop DEL a',

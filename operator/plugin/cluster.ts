@@ -15,9 +15,9 @@ import { asFailure, type Kubectl } from './kubectl.ts';
 
 const RESOURCE = 'paxosclusters.paxoskv.dev';
 
-/** Also accepts the form `pxc/demo`. Throws `InvalidInput`. */
+/** Also accepts the form `pxkv/demo`. Throws `InvalidInput`. */
 export function clusterName(field: string, text: string): string {
-  const name = text.replace(/^(?:pxc|paxosclusters?)(?:\.paxoskv\.dev)?\//, '');
+  const name = text.replace(/^(?:pxkv|paxosclusters?)(?:\.paxoskv\.dev)?\//, '');
   const broken = NAME_RULES.find((rule) => !rule.holds({ metadata: { name } }));
   if (broken !== undefined) throw new InvalidInput(field, text, broken.must.replace(' in metadata.name', ''));
   return name;
@@ -60,7 +60,7 @@ export async function readCluster(kubectl: Kubectl, name: string): Promise<Paxos
   throw new CommandFailure(
     EXIT.no,
     `there is no PaxosCluster ${name} in this namespace${meant}`,
-    kubectl.suggest('get', 'pxc', '--all-namespaces'),
+    kubectl.suggest('get', 'paxoscluster', '--all-namespaces'),
   );
 }
 
@@ -79,7 +79,7 @@ export function requireUnpaused(kubectl: Kubectl, { metadata: { name }, spec }: 
       `${name} is paused, so the operator makes no changes`,
       kubectl.suggest(
         'patch',
-        'pxc',
+        'paxoscluster',
         spec.shardOf?.name ?? name,
         '--type',
         'merge',

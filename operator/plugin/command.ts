@@ -6,7 +6,7 @@ import type { CommandSpec, OperandSpec } from '../../node/lib/cli/program.ts';
 import type { Kubectl } from './kubectl.ts';
 
 /** The first operand of every command. */
-export const CLUSTER_NAME = { name: 'NAME', hint: 'kubectl get pxc lists the clusters' } as const;
+export const CLUSTER_NAME = { name: 'NAME', hint: 'kubectl get paxoscluster lists the clusters' } as const;
 
 export interface Command extends CommandSpec {
   readonly operands: readonly [typeof CLUSTER_NAME, ...OperandSpec[]];

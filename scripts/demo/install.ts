@@ -41,7 +41,7 @@ export async function createCluster(): Promise<void> {
     resources: { limits: { memory: '512Mi' } },
   });
   await CLUSTER.healthy(START_MS);
-  console.log((await NAMESPACE.must('get', 'pxc')).trimEnd());
+  console.log((await NAMESPACE.must('get', 'paxoscluster')).trimEnd());
 }
 
 export async function startWorkloads(): Promise<void> {

@@ -86,7 +86,7 @@ To see the cluster survive the loss of a node, run these commands in this folder
 
   export PAXOSKV_KIND_CLUSTER=${KIND_CLUSTER}; eval "$(${provider.command('env')})"
   ${provider.command('node', 'kill', node)}
-  kubectl --namespace ${NAMESPACE.name} get pxc --watch
+  kubectl --namespace ${NAMESPACE.name} get paxoscluster --watch
   ${provider.command('node', 'start', node)}
 
 Press Ctrl-C to ${options.has('keep') ? 'close the ports' : 'remove the cluster and its data'}.`);

@@ -15,7 +15,7 @@ This page lists the fields of the \`PaxosCluster\` resource (\`paxoskv.dev/v1alp
 \`<name>\` and \`<namespace>\` stand for the name and the namespace of the PaxosCluster.
 
 The API server rejects a spec that violates one of the rules below, with a message that explains how to
-correct it. \`kubectl explain pxc.spec\` prints the same descriptions. These rules apply to the whole spec:
+correct it. \`kubectl explain pxkv.spec\` prints the same descriptions. These rules apply to the whole spec:
 
 - \`labels\` and \`annotations\` must not use the reserved prefixes \`app.kubernetes.io/\` and \`paxoskv.dev/\`.
 - In \`resources\`, a request must not exceed its limit. An amount of memory or storage must be 0 or at

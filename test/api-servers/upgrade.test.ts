@@ -93,7 +93,7 @@ test('external Services without TLS survive the upgrade from 0.6.0, and a furthe
   const patch = (index: number, change: object, ...options: string[]) =>
     kubectl([
       'patch',
-      `pxc/exposed-${index}`,
+      `paxoscluster/exposed-${index}`,
       '-n',
       namespace,
       '--type=merge',
@@ -153,7 +153,9 @@ test('a Helm release of 0.6.0 keeps its resources until its values change the me
     const chart = path.join(from, 'charts/paxoskv-cluster');
     mustHelm(namespace, ['upgrade', '--install', release, chart], { paused: true, resources });
     const output = '--output=jsonpath={.spec.resources}';
-    return JSON.parse(await mustKubectl(['get', `pxc/${release}`, '--namespace', namespace, output]));
+    return JSON.parse(
+      await mustKubectl(['get', `paxoscluster/${release}`, '--namespace', namespace, output]),
+    );
   };
   const values = [
     undefined,

@@ -110,14 +110,14 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
   }
 
   const scaleTo = (replicas: number) =>
-    kubectl(['-n', namespace, 'scale', 'pxc/scaled', `--replicas=${replicas}`, '--dry-run=server']);
+    kubectl(['-n', namespace, 'scale', 'paxoscluster/scaled', `--replicas=${replicas}`, '--dry-run=server']);
 
   const patchStatus = (name: string, status: object) =>
     kubectl([
       '-n',
       namespace,
       'patch',
-      `pxc/${name}`,
+      `paxoscluster/${name}`,
       '--subresource=status',
       '--type=merge',
       '-p',
@@ -223,10 +223,10 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
     };
     const patched = await patchStatus('shown', status);
     assert.ok(patched.accepted, patched.stderr);
-    const [header, row] = (await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown'])).split('\n');
+    const [header, row] = (await mustKubectl(['-n', namespace, 'get', 'pxkv', 'shown'])).split('\n');
     assert.match(header ?? '', /^NAME +READY +AVAILABLE +LEADER +REASON +AGE +ROLE +LAG +SHARDS *$/);
     assert.match(row ?? '', /^shown +2\/3 +True +shown-1 +Serving +\d+s *$/);
-    const wide = await mustKubectl(['-n', namespace, 'get', 'pxc', 'shown', '-o', 'wide']);
+    const wide = await mustKubectl(['-n', namespace, 'get', 'paxoscluster', 'shown', '-o', 'wide']);
     assert.match(wide, /QUORUM +PROGRESSING +DEGRADED +UPDATED +IMAGE +CLUSTER-ID/);
     assert.match(wide, /WRITABLE +DATA +QUOTA +MEMORY +DISK *\n.* 12Mi +616Mi +150Mi\/1Gi +64Mi\/10Gi/);
     assert.match(wide, new RegExp(`True .* 3 +paxoskv/node:${VERSION}`));

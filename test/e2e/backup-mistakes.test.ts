@@ -121,7 +121,7 @@ async function change(
   ...texts: string[]
 ): Promise<void> {
   const patch = JSON.stringify([{ op: 'add', path: '/spec/backup', value: backup }]);
-  await world.namespace.must('patch', 'pxc', cluster.name, '--type=json', `--patch=${patch}`);
+  await world.namespace.must('patch', 'paxoscluster', cluster.name, '--type=json', `--patch=${patch}`);
   const { generation } = (await cluster.read()).metadata;
   const { message } = await cluster.condition(
     'BackupsReady',

@@ -52,7 +52,7 @@ story(
     await answerBy(standIn.status.podIP ?? '', world);
     await slowly('all clusters have a quorum', ANSWERED_MS, async () => {
       await memory.look();
-      const all = await namespace.list<PaxosCluster>('pxc');
+      const all = await namespace.list<PaxosCluster>('paxoscluster');
       const led = all.filter((each) => conditionOf(each, 'QuorumAvailable')?.status === 'True');
       return led.length === CLUSTERS ? { done: true } : { yet: `${led.length} have` };
     });
@@ -183,7 +183,7 @@ async function observedAnew({ namespace }: World, memory: Memory): Promise<void>
   await applyClusters(namespace, { service });
   await slowly('all clusters are observed', OBSERVED_MS, async () => {
     await memory.look();
-    const all = await namespace.list<PaxosCluster>('pxc');
+    const all = await namespace.list<PaxosCluster>('paxoscluster');
     const seen = all.filter(({ status, metadata }) => status?.observedGeneration === metadata.generation);
     return seen.length === CLUSTERS ? { done: true } : { yet: `${seen.length} are` };
   });

@@ -24,14 +24,14 @@ story(
     assert.equal(status?.members?.find(({ role }) => role === 'Leader')?.id, leader?.id);
     assert.equal((await cluster.ownRow(status?.leader ?? 'none')).id, leader?.id);
 
-    const table = await world.namespace.must('get', 'pxc', cluster.name, '--no-headers');
+    const table = await world.namespace.must('get', 'paxoscluster', cluster.name, '--no-headers');
     assert.match(
       table,
       new RegExp(
         `^demo +3/3 +True +${status?.leader} +${conditionOf(await cluster.read(), 'Available')?.reason} `,
       ),
     );
-    world.log(`kubectl get pxc: ${table.trim()}`);
+    world.log(`kubectl get paxoscluster: ${table.trim()}`);
 
     const load = await world.load(cluster);
     assert.equal(await load.command(['SET', 'greeting', 'hello']), '+OK\r\n');

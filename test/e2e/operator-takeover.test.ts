@@ -25,7 +25,7 @@ story(
       });
       // A scale-down would add the drain time of its clients to the measurement.
       const replicas = how === 'crashed' ? 5 : 3;
-      await world.namespace.must('scale', 'pxc', cluster.name, `--replicas=${replicas}`);
+      await world.namespace.must('scale', 'paxoscluster', cluster.name, `--replicas=${replicas}`);
       await until('the other one works', TAKEOVER_MS, async () => {
         const { status, metadata } = await cluster.read();
         return status?.observedGeneration === metadata.generation ? { done: true } : { yet: 'it does not' };

@@ -35,7 +35,7 @@ async function fillUntilRefused(
   // The quota of 229 MiB also counts keys, and the unused space in the pages of a collection.
   assert.ok(values * 4_000 > 160 * 1024 * 1024, `only ${values} values fit`);
   await cluster.names('QuotaReached');
-  world.log(await world.namespace.must('get', 'pxc', '-o', 'wide'));
+  world.log(await world.namespace.must('get', 'paxoscluster', '-o', 'wide'));
   await cluster.healthy(REPORTED_MS);
   await assertNoRestarts(cluster);
   return values;
@@ -49,7 +49,7 @@ story(
     const values = await fillUntilRefused(world, cluster, filler, 'strings');
     assert.equal(await filler.command('DBSIZE'), `:${values}\r\n`);
     assert.match(
-      await world.namespace.must('get', 'pxc', '-o', 'wide'),
+      await world.namespace.must('get', 'paxoscluster', '-o', 'wide'),
       / False +2\d\dMi +229Mi +\d+Mi\/512Mi /,
     );
 
@@ -97,6 +97,6 @@ story('an OOM kill is named, also after the pod is ready again', async (world) =
   world.log(await cluster.names('OOMKilled'));
   await cluster.healthy(ROLLED_MS);
   world.log(await cluster.names('OOMKilled'));
-  const described = await world.namespace.must('describe', 'pxc', 'demo');
+  const described = await world.namespace.must('describe', 'paxoscluster', 'demo');
   assert.match(described, /Warning +OOMKilled .*demo-1.*raise spec\.resources\.limits\.memory/);
 });

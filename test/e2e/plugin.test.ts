@@ -109,7 +109,7 @@ story('kubectl paxoskv does what its page says', async (world) => {
   ]);
   assert.match(restored[0], /is restored and ready: .*\d{4}-\d\d-\d\dT/);
   for (const name of ['earlier', 'copy']) assert.equal(await run(`cli ${name} GET greeting`), 'hello\n');
-  await namespace.must('delete', 'pxc', 'earlier', 'copy');
+  await namespace.must('delete', 'paxoscluster', 'earlier', 'copy');
 
   await follow('hibernate off demo');
   assert.equal(await follow('cli demo GET greeting'), 'PLANTED-value\n');

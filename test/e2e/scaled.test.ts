@@ -12,7 +12,7 @@ story('a cluster is scaled 1→3→5→3 under load', async (world) => {
   const { clusterId } = (await cluster.read()).status ?? {};
   for (const replicas of [3, 5, 3]) {
     const { status } = await watchingLines(world.namespace, ['-o', 'wide'], async (lines) => {
-      await world.namespace.must('scale', 'pxc', cluster.name, `--replicas=${replicas}`);
+      await world.namespace.must('scale', 'paxoscluster', cluster.name, `--replicas=${replicas}`);
       const scaled = await cluster.healthy(SCALED_MS);
       assert.doesNotMatch(lines.join('\n'), /Fail|CrashLoop|Lost/, 'scaling is not reported as a fault');
       return scaled;

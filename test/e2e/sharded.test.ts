@@ -37,7 +37,7 @@ story(
     await fill(cluster, 'kept');
     await cluster.remove();
     await untilTrue('all shards are gone', SPLIT_MS, async () => {
-      return (await namespace.list('pxc,pods', 'paxoskv.dev/shard-of=demo')).length === 0;
+      return (await namespace.list('paxoscluster,pods', 'paxoskv.dev/shard-of=demo')).length === 0;
     });
     await cluster.apply(spec);
     await shardsReady(world, cluster, 2);

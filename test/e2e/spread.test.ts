@@ -152,7 +152,7 @@ story(
       '-n',
       world.namespace.name,
       'annotate',
-      'pxc',
+      'paxoscluster',
       cluster.name,
       `paxoskv.dev/replace-member=${id}`,
     ]);

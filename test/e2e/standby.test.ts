@@ -102,7 +102,7 @@ async function createBothAtOnce({ east, west, plugin, log }: Scene): Promise<voi
   await Promise.all([reaches(east, 'Primary'), reaches(west, 'Following'), west.gatewaysReady(WAIT_MS)]);
   await west.condition('Ready', ({ status }) => status === 'True', WAIT_MS);
   assert.equal(conditionOf(await west.read(), 'Writable')?.reason, 'NotPrimary');
-  const table = await west.namespace.must('get', 'pxc');
+  const table = await west.namespace.must('get', 'paxoscluster');
   log(table);
   assert.match((await west.read()).status?.restore?.message ?? '', /is a standby of .* at slot \d+\.$/);
   assert.match(table, / Standby +<?\d+s/);

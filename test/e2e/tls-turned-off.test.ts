@@ -21,7 +21,7 @@ story('TLS that is removed in a hurry goes in two rolling restarts, with a quoru
   world.log('all pods accept plaintext');
   const load = await world.load(cluster);
   await cluster.healthy(ROLLED_MS);
-  assert.equal(await field('pxc', 'demo', '.status.tls'), '');
+  assert.equal(await field('paxoscluster', 'demo', '.status.tls'), '');
   assert.match(atob(await field('secret', 'demo-service-binding', '.data.uri')), /^redis:/);
   assert.equal(await field('secret', 'demo-service-binding', '.data.tls-uri'), '');
   assert.doesNotMatch(JSON.stringify(await cluster.pods()), /--tls-/);

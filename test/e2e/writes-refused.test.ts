@@ -43,7 +43,7 @@ story('the disks are full, pods can still be updated, and deleting data makes ro
   const { values, errors } = await filler.fill('strings', 256);
   assert.match(errors.join(''), /disk/);
   await assertReported(world, cluster, 'DiskFull');
-  world.log(await world.namespace.must('get', 'pxc', '-o', 'wide'));
+  world.log(await world.namespace.must('get', 'paxoscluster', '-o', 'wide'));
   await cluster.patch({ pod: { annotations: { 'example.com/restart': '1' } } });
   await cluster.healthy(ROLLED_MS);
   assert.equal(await filler.command('DBSIZE'), `:${values}\r\n`);

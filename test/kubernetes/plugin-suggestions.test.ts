@@ -17,7 +17,7 @@ test('a hint has the namespace, the context and the kubeconfig, but not the toke
     "hibernate on demo -n drill --context a;b --kubeconfig it's$HOME --token hidden",
   );
   assert.deepEqual(argumentsOf(/try: (.*)/.exec(error)?.[1]), [
-    ...'patch pxc demo --type merge -p {"spec":{"paused":false}}'.split(' '),
+    ...'patch paxoscluster demo --type merge -p {"spec":{"paused":false}}'.split(' '),
     '--namespace=drill',
     '--context=a;b',
     "--kubeconfig=it's$HOME",

@@ -14,9 +14,9 @@ const PAXOSCTL_WITH_VALUE = /\bpaxosctl (?:member \w+|[a-z-]+)(?: --[a-z-]+(?: [
 
 /** These name no cluster, or contain only replica ids and other values that need no quotes. */
 const HARMLESS = [
-  'The REASON column of kubectl get pxc',
-  'kubectl get pxc lists the clusters',
-  'with kubectl get pxc and kubectl describe pxc,',
+  'The REASON column of kubectl get pxkv',
+  'kubectl get paxoscluster lists the clusters',
+  'with kubectl get paxoscluster and kubectl describe paxoscluster,',
   'kubectl paxoskv restore --help',
   '`kubectl ${verb}: ${reason}`',
   'paxosctl ${command} --dir=next.unfinished',

@@ -89,7 +89,7 @@ PaxosKVQuorumLost: |
      the only survivor:
 
      ```sh
-     kubectl -n shop annotate pxc demo --overwrite paxoskv.dev/recover=demo=demo-2
+     kubectl -n shop annotate paxoscluster demo --overwrite paxoskv.dev/recover=demo=demo-2
      ```
 
      The operator refuses if a quorum may still exist, if the list omits a surviving volume, or if the list
@@ -97,13 +97,13 @@ PaxosKVQuorumLost: |
      the problem, and remove the annotation:
 
      ```sh
-     kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="Degraded")].message}{"\n"}'
-     kubectl -n shop annotate pxc demo paxoskv.dev/recover-
+     kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="Degraded")].message}{"\n"}'
+     kubectl -n shop annotate paxoscluster demo paxoskv.dev/recover-
      ```
 
      Wait until the message disappears before you set the annotation again.
 
-  4. Wait until `kubectl -n shop get pxc demo` shows `3/3`. One survivor, the *seed*
+  4. Wait until `kubectl -n shop get paxoscluster demo` shows `3/3`. One survivor, the *seed*
      (`status.recovery.seedPod`), becomes the first replica of a new cluster. Of the survivors that respond, the
      operator chooses the one with the most data. If none responds, it prefers a survivor that has not exited
      with code 3. The seed merges the data of the other survivors, so its volume needs space for copies of their
@@ -324,7 +324,7 @@ PaxosKVMemberDown: |
   - If the replica exits repeatedly, look up the [exit code](docs/operate/troubleshooting.md#exit-codes). A broken
     disk or a damaged directory (exit code 3) [must be replaced](docs/runbooks/PaxosKVVolumeLost.md#replacing-a-broken-disk).
   - The operator normally restarts pods and replaces lost volumes. If it does not,
-    `kubectl -n shop describe pxc demo` shows what the operator is waiting for.
+    `kubectl -n shop describe paxoscluster demo` shows what the operator is waiting for.
   - If the node is permanently down, [replace the member](docs/kubernetes/nodes.md#replacing-a-member). By
     default, the operator does this after ten minutes.
   - If you no longer need the member, run `paxosctl member remove ID`.
@@ -479,7 +479,7 @@ PaxosKVVolumeLost: |
 
   ```sh
   kubectl -n shop exec demo-0 -- paxosctl status
-  kubectl -n shop describe pxc demo
+  kubectl -n shop describe paxoscluster demo
   ```
 
   In `paxosctl status`, the old member has the role `lost`, and its `REASONS` column contains the commands that
@@ -520,7 +520,7 @@ PaxosKVVolumeLost: |
      ```
 
   3. The pod restarts on an empty volume, and the operator replaces the old member. Wait until
-     `kubectl -n shop get pxc demo` shows `3/3` before you continue with another replica.
+     `kubectl -n shop get paxoscluster demo` shows `3/3` before you continue with another replica.
 
   ### Restoring a volume snapshot
 
@@ -579,7 +579,7 @@ PaxosKVCatchUpTooLong: |
   In the commands below, replace `ID` with the learner's ID from the output of `paxosctl status`.
 
   - If `LAG` is 0, run `paxosctl member promote ID`. If the operator manages the cluster,
-    `kubectl -n shop describe pxc demo` shows why the operator has not promoted the member.
+    `kubectl -n shop describe paxoscluster demo` shows why the operator has not promoted the member.
   - If `LAG` is shrinking, wait. To estimate the progress, compare the learner's
     `paxoskv_peer_received_bytes_total` with the leader's `paxoskv_data_bytes`.
   - If `LAG` is not shrinking, see [PaxosKVReplicaLagging](docs/runbooks/PaxosKVReplicaLagging.md).
@@ -611,7 +611,7 @@ PaxosKVVersionsDiffer: |
 
   ```sh
   kubectl -n shop exec demo-0 -- paxosctl status
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="MembersUpdated")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="MembersUpdated")].message}{"\n"}'
   kubectl -n shop get pods -l paxoskv.dev/cluster=demo -o 'custom-columns=NAME:.metadata.name,IMAGE:.spec.containers[*].image'
   ```
 
@@ -717,7 +717,7 @@ PaxosKVDiskNearlyFull: |
   `demo.yaml` is the cluster's manifest, in which you have restored the previous size:
 
   ```sh
-  kubectl -n shop delete pxc demo --cascade=orphan
+  kubectl -n shop delete paxoscluster demo --cascade=orphan
   kubectl -n shop apply --server-side -f demo.yaml
   ```
 
@@ -966,7 +966,7 @@ PaxosKVMemoryNearlyFull: |
   operator:
 
   ```sh
-  kubectl -n shop patch pxc demo --type merge -p '{"spec":{"resources":{"requests":{"memory":"4Gi"},"limits":{"memory":"4Gi"}}}}'
+  kubectl -n shop patch paxoscluster demo --type merge -p '{"spec":{"resources":{"requests":{"memory":"4Gi"},"limits":{"memory":"4Gi"}}}}'
   ```
 
   If the cluster has a [standby](docs/operate/standby.md), enlarge the standby first. It stops following if it has
@@ -1676,7 +1676,7 @@ PaxosKVCertificateExpiresSoon: |
   ## Diagnosis
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.tls}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.tls}'
   kubectl -n shop get certificate
   kubectl -n shop logs demo-0 | grep -i certificate | tail -3
   ```
@@ -1726,7 +1726,7 @@ PaxosKVCertificateExpires: |
   ## Diagnosis
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.tls}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.tls}'
   kubectl -n shop port-forward pod/demo-0 9379 >/dev/null & sleep 2
   openssl s_client -connect 127.0.0.1:9379 </dev/null 2>/dev/null | openssl x509 -noout -enddate; kill $!
   ```
@@ -1877,7 +1877,7 @@ PaxosKVQuorumUnavailable: |
   ## Diagnosis
 
   ```sh
-  kubectl -n shop get pxc demo
+  kubectl -n shop get paxoscluster demo
   kubectl -n shop get events --field-selector reason=QuorumLost -o custom-columns=MESSAGE:.message
   ```
 
@@ -1918,7 +1918,7 @@ PaxosKVClusterNotWritable: |
   ## Diagnosis
 
   ```sh
-  kubectl -n shop describe pxc demo
+  kubectl -n shop describe paxoscluster demo
   kubectl -n shop exec demo-0 -- paxosctl status
   ```
 
@@ -1951,15 +1951,15 @@ PaxosKVClusterDegraded: |
 
   ## Impact
 
-  Check the `AVAILABLE` column of `kubectl get pxc`. If it is `True`, the cluster is serving but tolerates fewer
+  Check the `AVAILABLE` column of `kubectl get paxoscluster`. If it is `True`, the cluster is serving but tolerates fewer
   failures. If it is `False`, the cluster or one of its shards is down, so act immediately. `Unknown` means that
   the operator cannot determine the state.
 
   ## Diagnosis
 
   ```sh
-  kubectl -n shop get pxc demo
-  kubectl -n shop get pxc demo -o jsonpath='{range .status.conditions[?(@.type=="Degraded")]}{.reason}: {.message}{"\n"}{end}'
+  kubectl -n shop get paxoscluster demo
+  kubectl -n shop get paxoscluster demo -o jsonpath='{range .status.conditions[?(@.type=="Degraded")]}{.reason}: {.message}{"\n"}{end}'
   ```
 
   ## Mitigation
@@ -1986,7 +1986,7 @@ PaxosKVClusterDegraded: |
   named after their pods, so `data-demo-1` belongs to `demo-1`:
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.clusterId}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.clusterId}{"\n"}'
   kubectl -n shop get pvc -l paxoskv.dev/cluster=demo -o custom-columns='CLAIM:.metadata.name,CLUSTER:.metadata.annotations.paxoskv\.dev/cluster-id'
   ```
 
@@ -2018,7 +2018,7 @@ PaxosKVQuorumOnOneNode: |
   ## Diagnosis
 
   ```sh
-  kubectl -n shop describe pxc demo
+  kubectl -n shop describe paxoscluster demo
   kubectl -n shop get pods -o wide
   kubectl get nodes
   ```
@@ -2059,12 +2059,12 @@ PaxosKVSpecInvalid: |
   The message of the `SpecValid` condition names the invalid field, its value and the rule that it breaks:
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="SpecValid")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="SpecValid")].message}{"\n"}'
   ```
 
   ## Mitigation
 
-  Correct the field in your manifest or with `kubectl -n shop edit pxc demo`. The
+  Correct the field in your manifest or with `kubectl -n shop edit paxoscluster demo`. The
   [reference](docs/reference/paxoscluster.md) describes all fields.
 PaxosKVReplicasMissing: |
   # PaxosKVReplicasMissing
@@ -2105,7 +2105,7 @@ PaxosKVReplicasMissing: |
     member](docs/kubernetes/nodes.md#replacing-a-member).
   - `Running`: see [PaxosKVReplicaNotReady](docs/runbooks/PaxosKVReplicaNotReady.md).
   - If you requested more replicas than the nodes can hold, [scale back](docs/kubernetes/operator.md#scaling) with
-    `kubectl -n shop scale pxc demo --replicas=3`.
+    `kubectl -n shop scale paxoscluster demo --replicas=3`.
 PaxosKVClusterNotScraped: |
   # PaxosKVClusterNotScraped
 
@@ -2132,7 +2132,7 @@ PaxosKVClusterNotScraped: |
 
   ```sh
   kubectl -n shop get servicemonitor,podmonitor demo --ignore-not-found -o yaml
-  kubectl -n shop describe pxc demo
+  kubectl -n shop describe paxoscluster demo
   kubectl get prometheus -A -o jsonpath='{range .items[*]}{.metadata.namespace}/{.metadata.name} {.spec.serviceMonitorSelector} {.spec.serviceMonitorNamespaceSelector} {.spec.podMonitorSelector} {.spec.podMonitorNamespaceSelector}{"\n"}{end}'
   ```
 
@@ -2179,8 +2179,8 @@ PaxosKVBackupTooOld: |
   condition contains the error.
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.backup}{"\n"}'
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.backup}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
   ```
 
   ## Mitigation
@@ -2213,8 +2213,8 @@ PaxosKVBackupNeverMade: |
   progress of the first backup.
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
-  kubectl -n shop get pxc demo -o jsonpath='{.status.backup}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.backup}{"\n"}'
   ```
 
   ## Mitigation
@@ -2249,7 +2249,7 @@ PaxosKVBackupFailing: |
   The `BackupsReady` condition and the archiver's log both contain the error:
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
   kubectl -n shop logs deployment/demo-archiver --tail=20
   ```
 
@@ -2296,7 +2296,7 @@ PaxosKVLogArchiveBehind: |
   Check whether the archiver reports an error, and then whether it is short of CPU:
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
   kubectl -n shop logs deployment/demo-archiver --tail=20
   kubectl -n shop top pod -l paxoskv.dev/archive-of=demo
   ```
@@ -2332,7 +2332,7 @@ PaxosKVArchiverDown: |
   read the pod's events.
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
   kubectl -n shop describe replicaset,pod -l paxoskv.dev/archive-of=demo
   ```
 
@@ -2365,8 +2365,8 @@ PaxosKVBackupsNotReady: |
   The `BackupsReady` condition contains the error, and `status.backup` shows what can be restored.
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
-  kubectl -n shop get pxc demo -o jsonpath='{.status.backup}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="BackupsReady")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.backup}{"\n"}'
   ```
 
   ## Mitigation
@@ -2401,7 +2401,7 @@ PaxosKVGatewayUnavailable: |
   The query `paxoskv_gateway_available == 0` names the pods. Check the cluster first, and then read their logs.
 
   ```sh
-  kubectl -n shop get pxc demo
+  kubectl -n shop get paxoscluster demo
   kubectl -n shop logs -l paxoskv.dev/gateway-of=demo --prefix
   ```
 
@@ -2439,7 +2439,7 @@ PaxosKVNodeWithoutGateway: |
   The status repeats the message of the scheduler, the kubelet or the admission policy:
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.gateway.missing}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.gateway.missing}{"\n"}'
   kubectl -n shop get pods -l paxoskv.dev/gateway-of=demo -o wide
   ```
 
@@ -2477,7 +2477,7 @@ PaxosKVGatewaysNotReady: |
   The condition gives the [reason](docs/reference/status.md#gateways). The events say why pods do not start.
 
   ```sh
-  kubectl -n shop get pxc demo -o jsonpath='{.status.conditions[?(@.type=="GatewaysReady")].message}{"\n"}'
+  kubectl -n shop get paxoscluster demo -o jsonpath='{.status.conditions[?(@.type=="GatewaysReady")].message}{"\n"}'
   kubectl -n shop describe daemonset,pods -l paxoskv.dev/gateway-of=demo
   ```
 
@@ -2669,7 +2669,7 @@ PaxosKVSplitStuck: |
 
   ```sh
   kubectl -n shop exec demo-0 -- paxosctl shards status
-  kubectl -n shop get pxc,pods
+  kubectl -n shop get paxoscluster,pods
   ```
 
   ## Mitigation
@@ -2699,7 +2699,7 @@ PaxosKVSplitSlow: |
   ## Diagnosis
 
   ```sh
-  kubectl -n shop describe pxc demo
+  kubectl -n shop describe paxoscluster demo
   kubectl -n shop exec demo-0 -- paxosctl shards status
   ```
 
@@ -2732,8 +2732,8 @@ PaxosKVShardNotJoined: |
   ## Diagnosis
 
   ```sh
-  kubectl -n shop describe pxc demo
-  kubectl -n shop get pxc,pods
+  kubectl -n shop describe paxoscluster demo
+  kubectl -n shop get paxoscluster,pods
   ```
 
   The condition `ShardsReady` of the main resource names the shard for which the join waits.
@@ -2760,7 +2760,7 @@ PaxosKVShardHot: |
   ## Meaning
 
   This shard is hot: it makes at least 1,000 changes per second, and more than twice the average of the others.
-  The consoles and `kubectl get pxc` name every hot shard. The alert fires only if its leader also uses most of
+  The consoles and `kubectl get paxoscluster` name every hot shard. The alert fires only if its leader also uses most of
   a core.
 
   ## Impact
@@ -2908,7 +2908,7 @@ PaxosKVReconcileFailing: |
 
   ```sh
   kubectl -n paxoskv-system logs -l app.kubernetes.io/name=paxoskv-operator --prefix --tail=-1 --since=20m | grep reconcile-failed
-  kubectl get pxc -A
+  kubectl get paxoscluster -A
   kubectl get events -A --field-selector involvedObject.kind=PaxosCluster
   ```
 
@@ -2986,7 +2986,7 @@ PaxosKVOperatorQueueGrows: |
   ## Diagnosis
 
   ```sh
-  kubectl get pxc -A
+  kubectl get paxoscluster -A
   kubectl -n paxoskv-system top pod
   active=$(kubectl -n paxoskv-system get lease paxoskv-operator -o jsonpath='{.spec.holderIdentity}' | cut -d_ -f1)
   kubectl -n paxoskv-system port-forward "pod/$active" 8081 >/dev/null & sleep 2

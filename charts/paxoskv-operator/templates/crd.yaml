@@ -21,7 +21,7 @@ spec:
     plural: paxosclusters
     singular: paxoscluster
     shortNames:
-      - pxc
+      - pxkv
     categories:
       - all
   versions:
@@ -4561,7 +4561,7 @@ spec:
                   minimum: 0
                   maximum: 9007199254740991
                 reason:
-                  description: The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it lists the effect on clients, if any, and then the cause or the operator's current action, as in QuorumLost,OOMKilled.
+                  description: The REASON column of kubectl get pxkv. It is Serving for a healthy cluster. Otherwise, it lists the effect on clients, if any, and then the cause or the operator's current action, as in QuorumLost,OOMKilled.
                   type: string
                   maxLength: 1024
                 message:

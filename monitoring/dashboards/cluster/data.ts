@@ -175,7 +175,7 @@ export const data: PanelRow = {
       shows: 'Members of each cluster, by role.',
       normal: 'As many voters as `spec.replicas`, and no learners.',
       ifNot:
-        'A learner is a new replica that must copy the data before it can vote. If it remains a learner, check its lag. `kubectl describe pxc` shows what the operator is waiting for.',
+        'A learner is a new replica that must copy the data before it can vote. If it remains a learner, check its lag. `kubectl describe paxoscluster` shows what the operator is waiting for.',
       queries: [
         {
           expression: max(ofClusters('paxoskv_members'), `${PER_CLUSTER}, role`),

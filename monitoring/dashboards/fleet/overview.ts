@@ -40,7 +40,7 @@ export const overview: PanelRow = {
       shows: 'Clusters that the operator has confirmed are not serving clients.',
       normal: '0, except while clusters bootstrap.',
       ifNot:
-        'Find the cluster in the table below, and follow the link to its dashboard. `kubectl describe pxc` shows the reason.',
+        'Find the cluster in the table below, and follow the link to its dashboard. `kubectl describe paxoscluster` shows the reason.',
       thresholds: warnIfAny(CRITICAL),
     }),
     clusterCount(withCondition('QuorumAvailable', '< 1'), {
@@ -55,7 +55,7 @@ export const overview: PanelRow = {
       title: 'Degraded',
       shows: 'Clusters with a missing voter, or with a problem that you must solve.',
       normal: '0.',
-      ifNot: 'Run `kubectl describe pxc`. The Degraded condition names the pod or the problem.',
+      ifNot: 'Run `kubectl describe paxoscluster`. The Degraded condition names the pod or the problem.',
       thresholds: warnIfAny(WARNING),
     }),
     clusterCount(withCondition('Progressing', '== 1'), {

@@ -52,7 +52,7 @@ export const overview: PanelRow = {
       shows: 'Failed reconciles per second. The operator retries them with increasing delays.',
       normal: '0, or one from time to time while the API server restarts.',
       ifNot:
-        "The operator's log has the cause of each failure. If it concerns one cluster, `kubectl describe pxc` has it as well.",
+        "The operator's log has the cause of each failure. If it concerns one cluster, `kubectl describe paxoscluster` has it as well.",
       query: {
         expression: whileLeading(sum(rate(ofController('reconcile_errors_total')))),
         legend: 'errors',

@@ -293,7 +293,7 @@ suite('tls.managed', () => {
     const { missing, tls } = await next.observe({ ...running, status });
     assert.equal(next.secret('demo-tls-ca'), undefined);
     const [, name = '', id] =
-      /kubectl annotate --overwrite pxc demo (\S+)=(\w+)/.exec(missing[0] ?? '') ?? [];
+      /kubectl annotate --overwrite paxoscluster demo (\S+)=(\w+)/.exec(missing[0] ?? '') ?? [];
     const asked = { ...running, status: { tls: tls.status }, annotations: { [name]: id } };
     for (let times = 0; times < 2; times += 1) assert.deepEqual((await next.observe(asked)).missing, []);
     assert.deepEqual(next.reasons, ['AuthorityReplaced', 'CertificateIssued']);

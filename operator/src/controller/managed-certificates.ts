@@ -172,7 +172,7 @@ function lostText(cluster: PaxosCluster['metadata'], id: string): string {
   return (
     `the Secret ${managedAuthorityName(cluster.name)} is missing or damaged, so the certificate cannot be renewed: ` +
     'restore it from a backup, or request a new certificate authority, which clients must then trust, with ' +
-    `"${kubectlCommand(cluster, 'annotate', '--overwrite', 'pxc', cluster.name, `${REPLACE_AUTHORITY_ANNOTATION}=${id}`)}"`
+    `"${kubectlCommand(cluster, 'annotate', '--overwrite', 'paxoscluster', cluster.name, `${REPLACE_AUTHORITY_ANNOTATION}=${id}`)}"`
   );
 }
 

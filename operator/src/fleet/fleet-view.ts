@@ -23,7 +23,7 @@ export interface ClusterSummary {
   readonly namespace: string;
   readonly name: string;
   readonly standing: Health;
-  /** `3/3`, as `kubectl get pxc` shows it. */
+  /** `3/3`, as `kubectl get pxkv` shows it. */
   readonly ready: string;
   /** The leader's pod; empty if it is unknown. */
   readonly leader: string;

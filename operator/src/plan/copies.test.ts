@@ -35,7 +35,7 @@ test('the replicas of a copy are held, also while it is paused, and its status s
   assert.equal(summaryOf(restored())?.reason, 'RestoredCopy');
   assert.match(
     summaryOf(restored())?.message ?? '',
-    /copy of the cluster in the namespace shop.*pxc demo paxoskv.dev\/detach-copy=drill --namespace=drill$/,
+    /copy of the cluster in the namespace shop.*paxoscluster demo paxoskv.dev\/detach-copy=drill --namespace=drill$/,
   );
 });
 

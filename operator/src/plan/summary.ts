@@ -1,5 +1,5 @@
 /**
- * The column REASON of `kubectl get pxc`. It names what affects clients and what causes it, as in
+ * The column REASON of `kubectl get pxkv`. It names what affects clients and what causes it, as in
  * `QuorumLost,OOMKilled`, and says `Serving` only if there is neither.
  */
 import assert from 'node:assert/strict';

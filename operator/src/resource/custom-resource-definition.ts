@@ -13,7 +13,7 @@ import { STATUS } from './status/status.ts';
  */
 export const UNOBSERVED_STATUS = { observedGeneration: 0 };
 
-/** Columns of `kubectl get pxc`; those with a priority only with `-o wide`. */
+/** Columns of `kubectl get pxkv`; those with a priority only with `-o wide`. */
 const COLUMNS: readonly Schema[] = [
   { name: 'Ready', type: 'string', jsonPath: '.status.ready', description: 'Ready and desired pods' },
   conditionColumn('Available', 'status', 'Whether clients are served'),
@@ -63,7 +63,7 @@ export function customResourceDefinition(): Schema {
         listKind: `${KIND}List`,
         plural: PLURAL,
         singular: 'paxoscluster',
-        shortNames: ['pxc'],
+        shortNames: ['pxkv'],
         categories: ['all'],
       },
       versions: [version()],

@@ -169,7 +169,7 @@ export class Cluster {
     });
   }
 
-  /** Waits until `kubectl get pxc` names the reason, during or after `fault`. Returns that line. */
+  /** Waits until `kubectl get paxoscluster` names the reason, during or after `fault`. Returns that line. */
   async names(reason: string, fault: () => Promise<unknown> = async () => undefined): Promise<string> {
     return await watchingLines(this.namespace, [this.name], async (lines) => {
       await fault();

@@ -10,10 +10,10 @@ export async function printEvidence(namespace: string): Promise<void> {
     const { stdout, stderr } = await kubectl(['--namespace', namespace, '--request-timeout=5s', ...args]);
     console.log(`\n$ kubectl ${args.join(' ')}\n${stdout}${stderr}`.trimEnd());
   };
-  await show('get', 'pxc,statefulsets,pods,pvc,services,pdb,endpointslices', '-o', 'wide');
+  await show('get', 'paxoscluster,statefulsets,pods,pvc,services,pdb,endpointslices', '-o', 'wide');
   await show(
     'get',
-    'pxc',
+    'paxoscluster',
     '-o',
     'jsonpath={range .items[*]}{.metadata.name}{" "}{.spec}{"\\n"}{.status}{"\\n"}{end}',
   );

@@ -9,7 +9,7 @@ import { mustKubectl } from '../../testing/api-server.ts';
 import type { KubeObject, Namespace } from './kube.ts';
 
 const KINDS =
-  'pvc,sa,secret,cm,pod,endpointslice,svc,controllerrevision,rs,ds,deploy,networkpolicy,pxc,pdb,sts';
+  'pvc,sa,secret,cm,pod,endpointslice,svc,controllerrevision,rs,ds,deploy,networkpolicy,paxoscluster,pdb,sts';
 const LATE_KINDS = new Set(['PaxosCluster', 'PodDisruptionBudget', 'StatefulSet']);
 /** These fields are assigned by Kubernetes. */
 const ASSIGNED = new Set(['nodeName', 'priority', 'volumeName', 'clusterIPs']);

@@ -1,4 +1,4 @@
-/** What `kubectl get pxc` says about a fault, also about one that is over within seconds. */
+/** What `kubectl get paxoscluster` says about a fault, also about one that is over within seconds. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Namespace } from './kube.ts';
@@ -11,14 +11,14 @@ const POLL_MS = 100;
 const REASON_BEFORE_AGE = /(\S+) +(?:\d+[smhd])+(?: |$)/;
 
 /**
- * Runs `body` while `lines` receives each line of `kubectl get pxc --watch`, beginning with the present one.
+ * Runs `body` while `lines` receives each line of `kubectl get paxoscluster --watch`, beginning with the present one.
  */
 export async function watchingLines<Result>(
   namespace: Namespace,
   options: readonly string[],
   body: (lines: readonly string[]) => Promise<Result>,
 ): Promise<Result> {
-  const args = ['--namespace', namespace.name, 'get', 'pxc', '--watch', '--no-headers', ...options];
+  const args = ['--namespace', namespace.name, 'get', 'paxoscluster', '--watch', '--no-headers', ...options];
   const kubectl = spawn('kubectl', args, { stdio: ['ignore', 'pipe', 'inherit'] });
   const lines: string[] = [];
   createInterface({ input: kubectl.stdout }).on('line', (line) => lines.push(line.trim()));
@@ -36,5 +36,10 @@ export async function lineNaming(lines: readonly string[], reason: string): Prom
     const line = lines.find((each) => REASON_BEFORE_AGE.exec(each)?.[1]?.split(',').includes(reason));
     return line === undefined ? { yet: `it has shown:\n${lines.join('\n')}` } : { done: line };
   };
-  return await until(`kubectl get pxc names ${reason}`, REPORTED_MS, () => Promise.resolve(look()), POLL_MS);
+  return await until(
+    `kubectl get paxoscluster names ${reason}`,
+    REPORTED_MS,
+    () => Promise.resolve(look()),
+    POLL_MS,
+  );
 }

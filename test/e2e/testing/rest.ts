@@ -9,7 +9,7 @@ const LEASE_RENEWALS_MAX = REST_MS / 2_000 + 10;
 /** Time for the last events. */
 const SETTLED_MS = 15_000;
 const LOOK_MS = 2_000;
-const KINDS = 'pxc,statefulsets,services,configmaps,secrets,pvc,pdb,networkpolicies,serviceaccounts';
+const KINDS = 'paxoscluster,statefulsets,services,configmaps,secrets,pvc,pdb,networkpolicies,serviceaccounts';
 
 /**
  * Checks for two minutes that the operator writes only its Lease and that no object changes. Calls `look`

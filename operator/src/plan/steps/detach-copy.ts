@@ -30,7 +30,7 @@ export function detachCopy(observed: Observed, copy: Copy): Step {
     observed,
     'annotate',
     '--overwrite',
-    'pxc',
+    'paxoscluster',
     name,
     `${DETACH_COPY_ANNOTATION}=${namespace}`,
   );

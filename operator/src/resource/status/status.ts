@@ -66,7 +66,7 @@ export const STATUS = record(
     observedGeneration: optional(integer('The generation of the spec that this status describes.', SLOTS)),
     reason: optional(
       text(
-        'The REASON column of kubectl get pxc. It is Serving for a healthy cluster. Otherwise, it lists ' +
+        'The REASON column of kubectl get pxkv. It is Serving for a healthy cluster. Otherwise, it lists ' +
           "the effect on clients, if any, and then the cause or the operator's current action, as in " +
           'QuorumLost,OOMKilled.',
         {

@@ -67,7 +67,7 @@ test('the advice for a replica that does not answer asks why it stopped before i
     const advice = findingsOf(viewWith(here, asked))[0]?.advice ?? '';
     assert.match(
       advice,
-      /why .* stopped: .*kubectl describe pxc.*OOMKilled.*memory limit.* Otherwise start /,
+      /why .* stopped: .*kubectl describe paxoscluster.*OOMKilled.*memory limit.* Otherwise start /,
     );
   }
 });

@@ -15,7 +15,7 @@ function silenceAdvice(silent: readonly ReplicaView[]): string {
   const [subject, object, disk] =
     silent.length === 1 ? ['it has', 'it', 'disk'] : ['they have', 'them', 'disks'];
   return (
-    `find out whether and why ${subject} stopped: on Kubernetes with kubectl get pxc and kubectl describe pxc, elsewhere in the logs of the replica and the kernel. ` +
+    `find out whether and why ${subject} stopped: on Kubernetes with kubectl get paxoscluster and kubectl describe paxoscluster, elsewhere in the logs of the replica and the kernel. ` +
     `After an out-of-memory kill (OOMKilled), raise the memory limit: a restart alone does not help. Otherwise start ${object} again with the same ${disk}`
   );
 }
