@@ -29,10 +29,14 @@ imagePullPolicy: IfNotPresent
 imagePullSecrets: null
 # The volume of each replica.
 storage:
-  # -- The size of each volume. It can grow, but never shrink.
+  # -- The size of each volume. If the volumes cannot be expanded, or if you lower the size, the operator moves the replicas to new volumes.
   size: 10Gi
-  # -- The StorageClass of the volumes. If it is not set, the default StorageClass is used. You can change this field until the cluster is bootstrapped.
+  # -- If it is set, the operator doubles the volumes up to this size whenever the data reaches two thirds of what they can hold.
+  maxSize: null
+  # -- The StorageClass of the volumes. If it is not set, the default StorageClass is used. If you name another class, the operator moves the replicas to new volumes.
   storageClassName: null
+  # -- The VolumeAttributesClass of the volumes, which sets properties such as their IOPS. It needs Kubernetes 1.34 or newer. If you remove this field, existing volumes keep their class.
+  volumeAttributesClassName: null
   # What happens to volumes that are no longer in use.
   retentionPolicy:
     # -- What happens when the PaxosCluster is deleted. Retain keeps the volumes and the generated Secrets, so a new PaxosCluster with the same name resumes with the same data, id and password.

@@ -38,7 +38,7 @@ export class AskedPermissions {
     const { method, path, query = {}, contentType = 'application/json', body } = request;
     // API discovery is open to every authenticated user.
     if (method === 'GET' && /^\/(?:api|apis\/[^/]+)\/[^/]+$/.test(path)) return;
-    const { kind, name, isStatus, isEviction } = targetOf(this.#kinds, {
+    const { kind, name, subresource } = targetOf(this.#kinds, {
       method,
       path,
       query,
@@ -49,7 +49,7 @@ export class AskedPermissions {
     const isNew = name !== undefined && live === undefined;
     const isGivenAway =
       live !== undefined &&
-      !isStatus &&
+      subresource === undefined &&
       contentType === APPLY &&
       ownersOf(live) !== ownersOf(body as KubeObject);
     const verbs: Record<ApiRequest['method'], readonly Verb[]> = {
@@ -63,7 +63,7 @@ export class AskedPermissions {
     const asked: Permission = {
       kind,
       verbs: verbs[method],
-      ...(isStatus ? { subresource: 'status' } : isEviction ? { subresource: 'eviction' } : {}),
+      ...(subresource !== undefined && { subresource }),
     };
     for (const permission of permissionNames([asked])) this.names.add(permission);
   }

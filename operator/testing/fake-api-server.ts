@@ -258,7 +258,8 @@ export class FakeApiServer implements RequestHandler {
   }
 
   #onObject(request: SeenRequest, target: Target, name: ObjectName): StatusAnswer {
-    const { kind, isStatus } = target;
+    const { kind, subresource } = target;
+    const isStatus = subresource === 'status';
     const { method, body } = request;
     switch (method) {
       case 'GET':
@@ -270,7 +271,7 @@ export class FakeApiServer implements RequestHandler {
       case 'DELETE':
         return { status: 200, body: this.#objects.delete(kind, name, preconditionsIn(body)) };
       case 'POST': {
-        if (!target.isEviction)
+        if (subresource !== 'eviction')
           throw new Refused(405, 'MethodNotAllowed', 'POST is not supported on an object');
         // PodDisruptionBudgets are not evaluated. A test that needs a rejection injects a fault.
         const options = isRecord(body) ? body['deleteOptions'] : undefined;
@@ -280,7 +281,11 @@ export class FakeApiServer implements RequestHandler {
     }
   }
 
-  #patched(request: SeenRequest, { kind, isStatus }: Target, name: ObjectName): StatusAnswer {
+  #patched(request: SeenRequest, { kind, subresource }: Target, name: ObjectName): StatusAnswer {
+    const isStatus = subresource === 'status';
+    // As before Kubernetes 1.33, because no kubelet would apply the change.
+    if (subresource === 'resize')
+      throw new Refused(404, 'NotFound', 'the server could not find the requested resource');
     const { body, query, contentType } = request;
     const manager = managerOf(request);
     if (contentType === 'application/merge-patch+json') {

@@ -39,7 +39,7 @@ export function reportOf(world: World, pod: WorldPod): ReplicaReport | undefined
     version: '0.7.0',
     supports: 8,
     clusterVersion: 8,
-    usage: USAGE,
+    usage: { ...USAGE, dataBytes: world.dataBytes },
   };
 }
 

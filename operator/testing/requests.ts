@@ -20,13 +20,11 @@ export interface Target {
   readonly namespace: string | undefined;
   /** Absent for a whole collection. */
   readonly name: ObjectName | undefined;
-  readonly isStatus: boolean;
-  /** Whether the request evicts a pod. */
-  readonly isEviction: boolean;
+  readonly subresource: 'status' | 'eviction' | 'resize' | undefined;
 }
 
 const PATH =
-  /^\/(?:api\/(?<core>[^/]+)|apis\/(?<group>[^/]+\/[^/]+))(?:\/namespaces\/(?<namespace>[^/]+)(?=\/[^/]+))?\/(?<plural>[^/]+)(?:\/(?<name>[^/]+)(?:\/(?<sub>status|eviction))?)?$/;
+  /^\/(?:api\/(?<core>[^/]+)|apis\/(?<group>[^/]+\/[^/]+))(?:\/namespaces\/(?<namespace>[^/]+)(?=\/[^/]+))?\/(?<plural>[^/]+)(?:\/(?<name>[^/]+)(?:\/(?<sub>status|eviction|resize))?)?$/;
 
 export function isWatch({ query }: SeenRequest): boolean {
   return query['watch'] === 'true';
@@ -45,8 +43,7 @@ export function targetOf(kinds: readonly Kind[], { path }: SeenRequest): Target 
     kind,
     namespace,
     name: name === undefined ? undefined : namespace === undefined ? { name } : { name, namespace },
-    isStatus: parts['sub'] === 'status',
-    isEviction: parts['sub'] === 'eviction',
+    subresource: parts['sub'] as Target['subresource'],
   };
 }
 

@@ -11,6 +11,7 @@ export type ScenarioStep =
   | { readonly kind: 'write'; readonly count: number }
   | { readonly kind: 'scale'; readonly replicas: number }
   | { readonly kind: 'image'; readonly image: string }
+  | { readonly kind: 'storage'; readonly storage: NonNullable<World['spec']['storage']> }
   | { readonly kind: 'pause'; readonly paused: boolean }
   | { readonly kind: 'hibernate'; readonly hibernated: boolean }
   | {
@@ -41,6 +42,8 @@ export function runStep(world: World, step: ScenarioStep): void {
     case 'image':
       if (world.spec.image !== step.image) change(world, { image: step.image });
       return;
+    case 'storage':
+      return change(world, { storage: step.storage });
     case 'pause':
       if (world.spec.paused !== step.paused) change(world, { paused: step.paused });
       return;
@@ -154,6 +157,8 @@ export function calmDown(world: World): void {
   }
   // The only replica of a cluster cannot be replaced.
   if (world.spec.replicas === 1) world.replaceRequest = undefined;
+  if (world.spec.storage?.storageClassName === 'missing')
+    runStep(world, { kind: 'storage', storage: { ...world.spec.storage, storageClassName: 'standard' } });
   runStep(world, { kind: 'pause', paused: false });
   runStep(world, { kind: 'hibernate', hibernated: false });
   runStep(world, { kind: 'image', image: 'good-last' });

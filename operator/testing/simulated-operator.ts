@@ -3,6 +3,7 @@
  * operator may crash after any write, and its successor starts without state. Before each destructive action,
  * the safety rules are checked against the actual world.
  */
+import assert from 'node:assert/strict';
 import { surplusVolumesGo } from '../src/controller/read-objects.ts';
 import { Refused } from '../src/controller/refusals.ts';
 import {
@@ -12,12 +13,12 @@ import {
   type ReconcileResult,
 } from '../src/controller/reconcile.ts';
 import type { Action, Decision, PlannedEvent } from '../src/plan/decision.ts';
-import type { Observed, ReplicaReport, RecordedStatus } from '../src/plan/observed.ts';
+import type { Observed, ReplicaReport, RecordedStatus, RefusedChange } from '../src/plan/observed.ts';
 import { quorumOf } from '../src/plan/cluster-view.ts';
 import { ModelRefusal } from './membership-model.ts';
 import { administer } from './model-admin.ts';
 import { reportOf } from './model-status.ts';
-import { NAME, NAMESPACE, seenPod, seenVolume, type World, type WorldPod } from './world.ts';
+import { DEFAULT_STORAGE, NAME, NAMESPACE, seenPod, seenVolume, type World, type WorldPod } from './world.ts';
 
 /** Thrown to simulate a crash of the operator process. */
 export class Died extends Error {
@@ -66,6 +67,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
   #writesLeft = Number.POSITIVE_INFINITY;
   #seen: Picture | undefined;
   #transferFailures = 0;
+  readonly #refusedChanges: RefusedChange[] = [];
 
   constructor(world: World) {
     this.#world = world;
@@ -83,6 +85,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         paused: world.spec.paused,
         hibernated: world.spec.hibernated,
         rolls: true,
+        storage: world.spec.storage ?? DEFAULT_STORAGE,
         replacement: world.spec.replacement,
       },
       recover: world.recover,
@@ -100,6 +103,10 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
               updateRevision: `revision-of-${statefulSet.observedImage}`,
               current:
                 statefulSet.image === world.spec.image && statefulSet.observedImage === statefulSet.image,
+              claimTemplate: statefulSet.claimTemplate && {
+                ...statefulSet.claimTemplate,
+                asked: statefulSet.claimTemplate,
+              },
             },
       pods: [...world.pods.values()].map((pod) => seenPod(pod, reportOf(world, pod)?.ready === true)),
       volumes: [...world.volumes.values()].map((volume) => ({
@@ -173,6 +180,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       infrastructure: this.#world.nodes.observe(picture.status.replacement?.volume),
       watchedSinceMs: this.watchedSinceMs,
       reports,
+      refusedChanges: [...this.#refusedChanges],
       missingSecrets: [],
       missingMonitoring: undefined,
       documentation: 'docs',
@@ -188,7 +196,11 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     return Promise.resolve(status);
   }
 
-  applyObjects({ podCount, orders }: Decision & { readonly podCount: number }): Promise<readonly never[]> {
+  applyObjects({
+    podCount,
+    orders,
+    status,
+  }: Decision & { readonly podCount: number }): Promise<readonly never[]> {
     const world = this.#world;
     for (const id of orders.removedReplicas)
       if (world.needs(id))
@@ -200,12 +212,14 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
     const set = world.statefulSet;
     if (set === undefined) {
       const { image } = world.spec;
+      const { size, storageClassName } = status.storage ?? assert.fail('the status has the storage');
       world.statefulSet = {
         uid: world.draw(6),
         resourceVersion: 1,
         replicas: podCount,
         image,
         observedImage: 'none',
+        claimTemplate: { size, storageClassName, createdMs: world.nowMs },
       };
       this.#wrote();
     } else if (set.replicas !== podCount || set.image !== world.spec.image) {
@@ -268,10 +282,18 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       case 'logShardStep':
         throw new Error('the simulated world has no shards');
       case 'takeSnapshot':
+      case 'resizePod':
+      case 'labelRevision':
         throw new Error('the simulated world has no memory limits');
       case 'deleteStatefulSet':
+        world.statefulSet = undefined;
+        return;
       case 'deletePendingClaim':
-        throw new Error('the simulated world has only one StorageClass');
+        this.#deleteClaim(action);
+        if (action.pod !== undefined) world.pods.delete(action.pod.name);
+        return;
+      case 'changeClaim':
+        return this.#changeClaim(action);
       case 'setReclaimPolicy':
         return this.#setReclaimPolicy(action);
       case 'deleteClaim':
@@ -282,10 +304,12 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         // The simulated replicas have no clients.
         return;
       case 'labelServing':
+      case 'labelSpare':
       case 'labelLeader': {
         const pod = world.pods.get(action.pod.name);
         if (pod?.uid !== action.pod.uid) throw new Conflict('another pod');
         if (action.kind === 'labelLeader') pod.labelledLeader = action.leads;
+        else if (action.kind === 'labelSpare') pod.labelledSpare = action.isSpare;
         else pod.labelledServing = action.serves;
         return;
       }
@@ -326,7 +350,19 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
       violations.push(`the old volume of ${pod} is released before its successor votes`);
   }
 
-  #deleteClaim({ claim: { name, uid } }: Extract<Action, { kind: 'deleteClaim' }>): void {
+  #changeClaim({ claim: { name, uid }, field, value }: Extract<Action, { kind: 'changeClaim' }>): void {
+    const volume = this.#world.volumes.get(name);
+    if (volume?.uid !== uid) throw new Conflict('another volume');
+    const message =
+      'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize';
+    if (volume.requested.storageClassName === 'elastic')
+      volume.requested = { ...volume.requested, [field]: value };
+    else this.#refusedChanges.push({ uid, field, value, message });
+  }
+
+  #deleteClaim({
+    claim: { name, uid },
+  }: Extract<Action, { kind: 'deleteClaim' | 'deletePendingClaim' }>): void {
     const { nodes, volumes, clusters, violations } = this.#world;
     const volume = volumes.get(name);
     if (volume?.uid !== uid) throw new Conflict('another volume');

@@ -13,6 +13,7 @@ import { PORTS } from '../src/desired/ports.ts';
 import { CONFIG_MAP, PERSISTENT_VOLUME_CLAIM, POD, SECRET, STATEFUL_SET } from '../src/kube/builtin-kinds.ts';
 import type { Kind } from '../src/kube/kind.ts';
 import type { Live } from '../src/kube/kube-object.ts';
+import { requestedStorage } from '../src/controller/read-claims.ts';
 import { readOrders } from '../src/controller/read-objects.ts';
 import type { ReplicaReport } from '../src/plan/observed.ts';
 import type { LooseObject } from '../src/controller/cluster-objects.ts';
@@ -35,6 +36,7 @@ const CURRENT_RELEASE = { release: '0.7.0', supports: 8 };
 interface SetFields {
   readonly spec: {
     readonly replicas: number;
+    readonly volumeClaimTemplates: readonly [{ readonly spec: object }];
     readonly template: {
       readonly metadata: { readonly labels: Readonly<Record<string, string>> };
       readonly spec: { readonly containers: readonly { readonly image: string }[] };
@@ -118,7 +120,6 @@ export class WorldInApiServer {
     this.world.orders = readOrders(this.#find(CONFIG_MAP, `${NAME}-orders`));
     if (live === undefined) {
       this.world.statefulSet = undefined;
-      for (const pod of this.world.pods.values()) pod.deleting = true;
       return;
     }
     const { spec } = live as unknown as SetFields;
@@ -202,10 +203,14 @@ export class WorldInApiServer {
     if (found === undefined && (known !== undefined || set === undefined)) return;
     const live =
       found ??
-      this.#create(PERSISTENT_VOLUME_CLAIM, volume.name, set?.metadata.labels ?? {}, {
-        resources: { requests: { storage: '10Gi' } },
-      });
-    this.#write(PERSISTENT_VOLUME_CLAIM, live, { phase: 'Bound', capacity: { storage: '10Gi' } });
+      this.#create(
+        PERSISTENT_VOLUME_CLAIM,
+        volume.name,
+        set?.metadata.labels ?? {},
+        (set as unknown as SetFields).spec.volumeClaimTemplates[0].spec,
+      );
+    const capacity = { storage: requestedStorage(live).size };
+    this.#write(PERSISTENT_VOLUME_CLAIM, live, { phase: 'Bound', capacity });
   }
 
   #create(kind: Kind, name: string, labels: Readonly<Record<string, string>>, spec: object): LooseObject {

@@ -11,6 +11,7 @@ import type {
   RecordedStatus,
   ReplicaReport,
 } from '../src/plan/observed.ts';
+import type { RequestedStorage } from '../src/resource/spec/storage.ts';
 import { type Directory, ModelCluster } from './membership-model.ts';
 import { WorldNodes } from './world-nodes.ts';
 
@@ -32,6 +33,7 @@ export interface WorldPod {
   exitCode: number | undefined;
   labelledLeader: boolean;
   labelledServing: boolean;
+  labelledSpare?: boolean;
   /**
    * The operator keeps receiving the report from when the pod froze, and the other replicas cannot reach it.
    */
@@ -46,6 +48,9 @@ export interface WorldVolume {
   readonly name: string;
   readonly uid: string;
   readonly ordinal: number;
+  readonly createdMs: number;
+  /** A bound volume has the requested size. */
+  requested: RequestedStorage;
   resourceVersion: number;
   deleting: boolean;
   clusterId: string | undefined;
@@ -66,6 +71,8 @@ export interface WorldSpec {
   /** An image whose name starts with `bad` cannot be pulled. */
   image: string;
   retainsWhenScaled: boolean;
+  /** Only the class `elastic` allows expansion, and the class `missing` provides no volumes. */
+  storage?: PlannedSpec['storage'];
 }
 
 export interface WorldStatefulSet {
@@ -77,10 +84,12 @@ export interface WorldStatefulSet {
   observedImage: string;
   /** The operator has set `whenScaled: Retain`, whatever the spec says. */
   retains?: boolean;
+  readonly claimTemplate?: RequestedStorage & { readonly createdMs: number };
 }
 
 export const NAME = 'demo';
 export const NAMESPACE = 'shop';
+export const DEFAULT_STORAGE = { size: '10Gi' };
 export const NO_STATUS: RecordedStatus = {
   observedGeneration: undefined,
   clusterId: undefined,
@@ -108,6 +117,8 @@ export class World {
   statusVersion = 1;
   recover: string | undefined;
   replaceRequest: string | undefined;
+  /** What the replicas report as their data size. */
+  dataBytes = 10 * 1024 * 1024;
   readonly nodes = new WorldNodes();
   statefulSet: WorldStatefulSet | undefined;
   orders: Orders | undefined;
@@ -189,7 +200,7 @@ export class World {
       if (this.pods.has(name)) continue;
       const claim = `data-${name}`;
       if (this.volumes.get(claim)?.deleting === true) continue;
-      if (!this.volumes.has(claim)) this.volumes.set(claim, newVolume(claim, this.draw(6), ordinal));
+      if (!this.volumes.has(claim)) this.volumes.set(claim, this.#newVolume(claim, ordinal, set));
       this.pods.set(name, this.#newPod(name, ordinal, set.image));
     }
     for (const pod of this.pods.values()) {
@@ -209,6 +220,24 @@ export class World {
       this.violations.push(`the volume of ${NAME}-${ordinal} goes, and its replica is needed`);
     }
     volume.deleting = true;
+  }
+
+  #newVolume(name: string, ordinal: number, { claimTemplate }: WorldStatefulSet): WorldVolume {
+    const { size, storageClassName = 'standard' }: RequestedStorage = claimTemplate ?? DEFAULT_STORAGE;
+    return {
+      name,
+      uid: this.draw(6),
+      ordinal,
+      createdMs: this.nowMs,
+      requested: { size, storageClassName },
+      resourceVersion: 1,
+      deleting: false,
+      clusterId: undefined,
+      replicaId: undefined,
+      removedReplicaId: undefined,
+      directory: undefined,
+      aside: [],
+    };
   }
 
   #newPod(name: string, ordinal: number, image: string): WorldPod {
@@ -242,7 +271,8 @@ export class World {
       return;
     }
     const volume = this.volumeOf(pod);
-    if (pod.running || volume === undefined || volume.deleting || !this.#schedule(pod, volume)) return;
+    if (pod.running || volume === undefined || volume.deleting || !isBound(volume)) return;
+    if (!this.#schedule(pod, volume)) return;
     if (pod.image.startsWith('bad')) {
       pod.waitingReason = 'ImagePullBackOff';
       return;
@@ -265,7 +295,7 @@ export class World {
     if (this.nodes.byName.size === 0 || pod.node !== undefined) return true;
     pod.node = this.nodes.schedule(
       volume.node,
-      [...this.pods.values()].map(({ node }) => node),
+      [...this.pods.values()].filter(({ labelledSpare }) => labelledSpare !== true).map(({ node }) => node),
     );
     volume.node ??= pod.node;
     pod.waitingReason = pod.node === undefined ? 'Unschedulable' : 'ContainerCreating';
@@ -335,19 +365,8 @@ export class World {
   }
 }
 
-function newVolume(name: string, uid: string, ordinal: number): WorldVolume {
-  return {
-    name,
-    uid,
-    ordinal,
-    resourceVersion: 1,
-    deleting: false,
-    clusterId: undefined,
-    replicaId: undefined,
-    removedReplicaId: undefined,
-    directory: undefined,
-    aside: [],
-  };
+function isBound({ requested }: WorldVolume): boolean {
+  return requested.storageClassName !== 'missing';
 }
 
 export function seenPod(pod: WorldPod, ready: boolean): ObservedPod {
@@ -377,11 +396,13 @@ export function seenPod(pod: WorldPod, ready: boolean): ObservedPod {
     createdMs,
     labelledLeader,
     labelledServing: pod.labelledServing,
+    ...(pod.labelledSpare === true && { labelledSpare: true }),
   };
 }
 
 export function seenVolume(volume: WorldVolume): ObservedVolume {
-  const { name, uid, ordinal, deleting, clusterId, replicaId, removedReplicaId } = volume;
+  const { name, uid, ordinal, createdMs, requested, deleting, clusterId, replicaId, removedReplicaId } =
+    volume;
   const resourceVersion = String(volume.resourceVersion);
   return {
     name,
@@ -389,10 +410,11 @@ export function seenVolume(volume: WorldVolume): ObservedVolume {
     ordinal,
     resourceVersion,
     deleting,
-    bound: true,
+    requested,
     // The PersistentVolume is named after the UID of its claim.
-    volumeName: uid,
-    tooSmall: undefined,
+    ...(isBound(volume)
+      ? { bound: true, volumeName: uid, capacity: requested.size }
+      : { bound: false, pending: { createdMs, replaceable: true } }),
     clusterId,
     replicaId,
     namespace: NAMESPACE,

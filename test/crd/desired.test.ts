@@ -114,7 +114,7 @@ describe(
           wantedHere('kept', grown, {
             metadata,
             podCount: 0,
-            templateStorage: size === undefined ? undefined : { size },
+            templateStorage: size === undefined ? undefined : { size, asked: { size } },
           }),
         ).find(({ kind }) => kind === 'StatefulSet');
       const apply = ['apply', '--server-side', FIELD_MANAGER, '--dry-run=server', '-f', '-'];

@@ -153,17 +153,11 @@ describe('PaxosCluster on a real API server', { skip: missing ?? false, concurre
   const changeStorage = async (storage: object) =>
     await tryToApply(cluster('classy', { storage, paused: true }));
 
-  it('lets the StorageClass change until the cluster is bootstrapped', async () => {
+  it('accepts any change of the storage after the cluster is bootstrapped', async () => {
     await make('classy', { storage: { storageClassName: 'standrd' } });
-    const others = [{ storageClassName: 'standard' }, {}];
-    for (const storage of others) assert.ok((await changeStorage(storage)).accepted);
     await patchStatus('classy', { clusterId: 'a'.repeat(32) });
-    for (const storage of others)
-      assert.match(
-        (await changeStorage(storage)).stderr,
-        /spec\.storage\.storageClassName.*must not change after/s,
-      );
-    assert.ok((await changeStorage({ storageClassName: 'standrd', size: '20Gi' })).accepted);
+    for (const storage of [{ storageClassName: 'standard' }, {}, { size: '1Gi' }, { size: '20Gi' }])
+      assert.ok((await changeStorage(storage)).accepted);
   });
 
   for (const memory of ['512m', 512]) {

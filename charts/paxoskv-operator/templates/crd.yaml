@@ -220,7 +220,7 @@ spec:
                   type: object
                   properties:
                     size:
-                      description: The size of each volume. It can grow, but never shrink.
+                      description: The size of each volume. If the volumes cannot be expanded, or if you lower the size, the operator moves the replicas to new volumes.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
@@ -229,8 +229,22 @@ spec:
                         - rule: '!isQuantity(self) || quantity(self).compareTo(quantity(''256Mi'')) >= 0'
                           message: must be at least 256Mi, to hold the log and two snapshots
                       default: 10Gi
+                    maxSize:
+                      description: If it is set, the operator doubles the volumes up to this size whenever the data reaches two thirds of what they can hold.
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0
+                          message: must be a quantity, such as 10Gi
                     storageClassName:
-                      description: The StorageClass of the volumes. If it is not set, the default StorageClass is used. You can change this field until the cluster is bootstrapped.
+                      description: The StorageClass of the volumes. If it is not set, the default StorageClass is used. If you name another class, the operator moves the replicas to new volumes.
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
+                    volumeAttributesClassName:
+                      description: The VolumeAttributesClass of the volumes, which sets properties such as their IOPS. It needs Kubernetes 1.34 or newer. If you remove this field, existing volumes keep their class.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations:
@@ -258,9 +272,9 @@ spec:
                         whenDeleted: Retain
                         whenScaled: Delete
                   x-kubernetes-validations:
-                    - rule: '!isQuantity(self.size) || quantity(self.size).compareTo(quantity(oldSelf.size)) >= 0'
-                      message: 'must not shrink: set the old size or a larger one'
-                      fieldPath: .size
+                    - rule: '!has(self.maxSize) || !isQuantity(self.maxSize) || !isQuantity(self.size) || quantity(self.maxSize).compareTo(quantity(self.size)) >= 0'
+                      message: 'must not be less than size: raise maxSize or lower size'
+                      fieldPath: .maxSize
                   default:
                     size: 10Gi
                     retentionPolicy:
@@ -4980,6 +4994,52 @@ spec:
                       type: string
                       format: date-time
                       maxLength: 40
+                storage:
+                  description: The volumes of the replicas.
+                  type: object
+                  required:
+                    - size
+                    - specSize
+                  properties:
+                    size:
+                      description: The size of new claims. It exceeds spec.storage.size after an automatic expansion.
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0
+                          message: must be a quantity, such as 10Gi
+                    specSize:
+                      description: The last spec.storage.size that took effect.
+                      type: string
+                      maxLength: 32
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).compareTo(quantity('0')) >= 0
+                          message: must be a quantity, such as 10Gi
+                    storageClassName:
+                      description: The last spec.storage.storageClassName.
+                      type: string
+                      maxLength: 253
+                    otherClassClaims:
+                      description: The claims that remain to be replaced after a change of the StorageClass.
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: The UID of a claim.
+                        type: string
+                        maxLength: 64
+                    tooLargeClaims:
+                      description: The claims that remain to be replaced after a reduction of the size.
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        description: The UID of a claim.
+                        type: string
+                        maxLength: 64
+                    moving:
+                      description: True while a spare replica lets the others move to new volumes.
+                      type: boolean
                 podFailures:
                   description: The last container failure, if any, of each existing pod.
                   type: array
@@ -5792,9 +5852,6 @@ spec:
               message: must have at most 40 characters in metadata.name, which is the prefix of pod and Service names
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: must have only lower-case letters, digits and "-" in metadata.name, and begin with a letter, such as my-cluster
-            - rule: '!has(oldSelf.status) || !(has(oldSelf.status.bootstrap) || has(oldSelf.status.clusterId)) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '''') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '''')'
-              message: 'must not change after the cluster is bootstrapped: to use another class, restore a backup into a new PaxosCluster'
-              fieldPath: .spec.storage.storageClassName
             - rule: '!has(self.spec.shards) || size(self.metadata.name) <= 36'
               message: must be absent if metadata.name has more than 36 characters, because the names of the shards add a suffix
               fieldPath: .spec.shards

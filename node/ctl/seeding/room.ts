@@ -4,7 +4,7 @@ import { refused } from '../../lib/cli/failure.ts';
 import { bytesText } from '../../lib/cli/output.ts';
 import { memoryBudget } from '../../lib/memory/budget.ts';
 import { QUOTA_OVERSHOOT } from '../../src/kv/state/data-ceilings.ts';
-import { quotaOfVolume } from '../../src/storage/cold/volume-quota.ts';
+import { quotaOfVolume } from '../../lib/volume-quota.ts';
 
 /** Throws `CommandFailure`. */
 export function requireMemory(dataBytes: number, memoryBytes: number): void {

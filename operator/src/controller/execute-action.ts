@@ -1,13 +1,13 @@
 /** Executes one action of the plan, at a replica or at the API server. */
-import { LEADER_ROLE, ROLE_LABEL, SERVING_LABEL } from '../desired/labels.ts';
+import { LEADER_ROLE, REVISION_LABEL, ROLE_LABEL, SERVING_LABEL, SPARE_LABEL } from '../desired/labels.ts';
 import { podHost } from '../desired/names.ts';
 import { PORTS } from '../desired/ports.ts';
 import type { Promotion } from '../desired/standby/replicator.ts';
 import { PERSISTENT_VOLUME_CLAIM, POD, STATEFUL_SET } from '../kube/builtin-kinds.ts';
-import { NotFound, Unavailable } from '../kube/errors.ts';
+import { isRefusal, NotFound, Unavailable } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { ObjectName } from '../kube/kube-object.ts';
-import { type Action, isShardAction, type ShardAction } from '../plan/decision.ts';
+import { type Action, isShardAction, type PlannedEvent, type ShardAction } from '../plan/decision.ts';
 import type { ObjectIdentity } from '../plan/observed.ts';
 import {
   type NewMember,
@@ -21,16 +21,21 @@ import {
   NAMESPACE_ANNOTATION,
   REMOVED_REPLICA_ID_ANNOTATION,
   REPLICA_ID_ANNOTATION,
+  requestedStorage,
   RESTORED_FROM_ANNOTATION,
-} from './read-objects.ts';
+} from './read-claims.ts';
+import { CONTAINER } from './read-objects.ts';
 import { Refused } from './refusals.ts';
+import type { RefusedChanges } from './refused-changes.ts';
 import { unlessGone } from './retained-objects.ts';
 
 export interface ActionContext {
   readonly api: KubeApi;
   readonly replicas: ReplicaClient;
   readonly infrastructure: Infrastructure;
+  readonly refusedChanges: RefusedChanges;
   readonly cluster: Required<ObjectName>;
+  recordEvent(event: PlannedEvent): void;
   /** Undefined while the pod has no IP address. */
   endpointOf(pod: string): ReplicaEndpoint | undefined;
   startRestore(): Promise<void>;
@@ -87,6 +92,10 @@ async function perform(action: Exclude<Action, ShardAction>, context: ActionCont
       return await replicas.takeSnapshot(at(action.pod));
     case 'deletePod':
       return await deletePod(action, context);
+    case 'resizePod':
+      return await resizePod(action, context);
+    case 'changeClaim':
+      return await changeClaim(action, context);
     case 'setReclaimPolicy':
       return await context.infrastructure.setReclaimPolicy(action.volume);
     case 'deleteClaim':
@@ -103,6 +112,10 @@ async function perform(action: Exclude<Action, ShardAction>, context: ActionCont
       return await unlessGone(labelPod(action.pod, { [ROLE_LABEL]: null }, context));
     case 'labelServing':
       return await labelPod(action.pod, { [SERVING_LABEL]: String(action.serves) }, context);
+    case 'labelSpare':
+      return await labelPod(action.pod, { [SPARE_LABEL]: action.isSpare ? 'true' : null }, context);
+    case 'labelRevision':
+      return await labelPod(action.pod, { [REVISION_LABEL]: action.revision }, context);
     case 'annotateVolume':
       return await annotateVolume(action, context);
   }
@@ -125,6 +138,42 @@ async function annotateVolume(
     { name, namespace },
     { metadata: { uid, resourceVersion, annotations } },
   );
+}
+
+async function resizePod(
+  { pod: { name, uid }, resources }: Extract<Action, { kind: 'resizePod' }>,
+  { api, cluster: { namespace }, refusedChanges }: ActionContext,
+): Promise<void> {
+  try {
+    await api.resize({ name, namespace }, CONTAINER, resources);
+  } catch (error) {
+    if (!isRefusal(error) && !(error instanceof NotFound)) throw error;
+    refusedChanges.note({ uid, field: 'resources', value: resources, message: error.message });
+  }
+}
+
+async function changeClaim(
+  { claim: { name, uid }, field, value }: Extract<Action, { kind: 'changeClaim' }>,
+  context: ActionContext,
+): Promise<void> {
+  const refuse = (message: string): void => {
+    context.refusedChanges.note({ uid, field, value, message });
+    const [reason, change] =
+      field === 'size'
+        ? (['VolumeGrowthRefused', `grow to ${value}`] as const)
+        : (['VolumeModificationRefused', `get the VolumeAttributesClass "${value}"`] as const);
+    context.recordEvent({ type: 'Warning', reason, message: `${name} cannot ${change}: ${message}` });
+  };
+  const spec = field === 'size' ? { resources: { requests: { storage: value } } } : { [field]: value };
+  try {
+    const identity = { name, namespace: context.cluster.namespace };
+    const changed = await context.api.patch(PERSISTENT_VOLUME_CLAIM, identity, { metadata: { uid }, spec });
+    if (requestedStorage(changed)[field] === undefined)
+      refuse('the API server ignores this field, which needs Kubernetes 1.34 or newer');
+  } catch (error) {
+    if (!isRefusal(error)) throw error;
+    refuse(error.message);
+  }
 }
 
 async function disconnectClients(endpoint: ReplicaEndpoint, { replicas }: ActionContext): Promise<void> {

@@ -41,7 +41,7 @@ async function writeOver(
     applier: new ServerSideApplier(api),
     cached: new CachedObjects(new Map()),
   });
-  assert.deepEqual((await writer.write(wanted, NOTHING)).refusals, []);
+  assert.deepEqual(await writer.write(wanted, NOTHING), []);
   server.forgetRequests();
   await writer.write(wanted, NOTHING);
   const asked = server.requests.filter(({ path }) => path.endsWith(`/${AUTH.name}`));

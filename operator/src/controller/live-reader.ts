@@ -7,6 +7,7 @@ import { STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
 import type { Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
 import { holdMemoryLimit } from '../plan/steps/memory-limit.ts';
+import { wantedStorage } from '../plan/storage/wanted-storage.ts';
 import type { ReplicaEndpoint } from '../replica-client/replica-client.ts';
 import {
   AWAIT_RESTORE_ANNOTATION,
@@ -26,13 +27,15 @@ import { observeStandby, seedingSplit, seedSource } from './live-standby.ts';
 import { readMemorySettings } from './memory-settings.ts';
 import { missingMonitor } from './optional-kinds.ts';
 import { liveTemplate, templateSpec } from './pod-specs.ts';
-import { CONTAINER, readOrders, readPodsAndVolumes, templateStorage } from './read-objects.ts';
+import { templateStorage } from './read-claims.ts';
+import { CONTAINER, readOrders, readPodsAndVolumes, replicaResources } from './read-objects.ts';
+import { resizableRevisions } from './resizable-revisions.ts';
 import type { ClusterCredentials } from './shared-secrets.ts';
 import { readStatus } from './status-record.ts';
 import type { ClusterReader } from './reconcile.ts';
 import { replicaEndpoint } from './replica-endpoint.ts';
 import { LiveShards } from './sharding/live-shards.ts';
-import { awaitsTurn, lowShardOf, shardBlockingUpgrade } from './sharding/siblings.ts';
+import { awaitsTurn, lowShardOf, shardBlockingUpgrade, sourceVolumeSize } from './sharding/siblings.ts';
 import { hasShardedData } from '../plan/sharding/shard-survey.ts';
 import { upgradeHoldOf } from '../plan/upgrade-hold.ts';
 import { type ClusterDependencies, type Basis, type Observation, desiredInput } from './observation.ts';
@@ -75,7 +78,7 @@ export class LiveReader implements ClusterReader<Observation> {
     const requests = requestsOf(asked);
     const infrastructure = await this.#infrastructureOf(objects, status, requests.replaceRequest);
     const liveShards = new LiveShards(dependencies, asked, credentials);
-    const { pods, volumes } = readPodsAndVolumes(metadata.name, objects, spec.storage.size);
+    const { pods, volumes } = readPodsAndVolumes(metadata.name, objects);
     // If a dead node ran both the archiver and a replica, their timeouts must not add up.
     const [archive, answers, progress, knownShards] = await Promise.all([
       new LiveArchive(dependencies, asked, objects).observe(),
@@ -96,20 +99,24 @@ export class LiveReader implements ClusterReader<Observation> {
     const cluster = { ...asked, spec: { ...spec, image: upgradeHold?.image ?? spec.image } };
     const memory = readMemorySettings(spec, objects);
     const holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
-    const basis = { cluster, objects, credentials, holdsMemoryLimit };
+    const planned = plannedSpec(cluster, sourceVolumeSize(dependencies.cached, cluster));
+    const claimSize = wantedStorage({ spec: planned, status, volumes, reports }).claim.size;
+    const basis = { cluster, objects, credentials, holdsMemoryLimit, claimSize };
     const gateways = await observeGateways(dependencies, cluster, reports, credentials.ofGateways);
     return {
       ...this.#contextOf(basis),
       ...requests,
       ...answers,
       ...archive,
+      spec: planned,
       infrastructure,
       memory,
       status,
       upgradeHold,
-      statefulSet: this.#statefulSetOf(basis),
+      statefulSet: await this.#statefulSetOf(basis, pods),
       pods,
       volumes,
+      refusedChanges: dependencies.refusedChanges.of([...pods, ...volumes]),
       progress,
       podRejection: await this.#podRejection(objects, status),
       gateways: gateways.observed,
@@ -132,7 +139,6 @@ export class LiveReader implements ClusterReader<Observation> {
       generation: metadata.generation,
       deleting: metadata.deletionTimestamp !== undefined,
       faults: [],
-      spec: plannedSpec(cluster),
       watchedSinceMs: watchPeriods.extend(metadata, clockMs()),
       awaitsTurn: awaitsTurn(cached, cluster),
       shardBlockingUpgrade: shardBlockingUpgrade(cached, cluster),
@@ -185,7 +191,7 @@ export class LiveReader implements ClusterReader<Observation> {
     return withWorkingImage(withDefaultGateways(effectiveCluster(cluster)));
   }
 
-  #statefulSetOf(basis: Basis): Observed['statefulSet'] {
+  async #statefulSetOf(basis: Basis, pods: Observed['pods']): Promise<Observed['statefulSet']> {
     const live = basis.objects.statefulSet;
     if (live === undefined) return undefined;
     const status = (live['status'] ?? {}) as { observedGeneration?: number; updateRevision?: string };
@@ -195,13 +201,20 @@ export class LiveReader implements ClusterReader<Observation> {
     );
     const isInForce = this.#dependencies.applier.isInForce(STATEFUL_SET, desired, live);
     const storage = templateStorage(live);
-    return {
+    const statefulSet = {
       name: live.metadata.name,
       uid: live.metadata.uid,
       replicas,
       updateRevision: status.updateRevision ?? '',
       current: isInForce && (status.observedGeneration ?? 0) >= (live.metadata.generation ?? 0),
+      resources: replicaResources(templateSpec(live)),
       claimTemplate: storage && { ...storage, createdMs: Date.parse(live.metadata.creationTimestamp ?? '') },
+    };
+    const { api } = this.#dependencies;
+    const { namespace } = basis.cluster.metadata;
+    return {
+      ...statefulSet,
+      resizableRevisions: await resizableRevisions(api, namespace, statefulSet, pods),
     };
   }
 
@@ -272,8 +285,9 @@ function requestsOf({
   };
 }
 
-function plannedSpec(cluster: Basis['cluster']): Observed['spec'] {
+function plannedSpec(cluster: Basis['cluster'], inheritedSize: string | undefined): Observed['spec'] {
   const { spec } = cluster;
+  const { retentionPolicy: _, ...storage } = spec.storage;
   const seeds = (seedSource(cluster) ?? seedingSplit(cluster)) !== undefined;
   return {
     replicas: spec.replicas,
@@ -287,7 +301,8 @@ function plannedSpec(cluster: Basis['cluster']): Observed['spec'] {
     isShard: spec.shardOf !== undefined,
     isSharded: isSharded(cluster),
     asksForMonitor: spec.monitoring.monitor !== 'None',
-    storageClassName: spec.storage.storageClassName,
+    storage,
+    inheritedSize,
     ignoredFields: cluster.ignoredFields ?? [],
     image: spec.image,
     tooOldImage: cluster.tooOldImage,

@@ -16,6 +16,7 @@ import { LiveWriter } from './live-writer.ts';
 import type { ClusterDependencies } from './observation.ts';
 import { ObjectWriter } from './object-writer.ts';
 import { PodUserResolver } from './pod-user-resolver.ts';
+import { RefusedChanges } from './refused-changes.ts';
 import { SharedSecrets } from './shared-secrets.ts';
 import { NO_REPLICAS } from './testing/no-replicas.ts';
 import { DEFAULT_NETWORK } from '../desired/cluster-network.ts';
@@ -42,6 +43,7 @@ function dependenciesOf(server: FakeApiServer): ClusterDependencies {
     refusingSlices: { isForbidden: false, countServedNodes: () => undefined },
     gatewayPods: new GatewayPods(api, { clockMs: Date.now, onFailure: () => {} }),
     podRejections: new PodRejections(api, { clockMs: Date.now, onFailure: () => {} }),
+    refusedChanges: new RefusedChanges(Date.now),
     watchPeriods: new WatchPeriods(),
     podUsers: new PodUserResolver(api),
     events: new EventRecorder({ api, controller: 'paxoskv.dev/operator', observer: () => {} }),

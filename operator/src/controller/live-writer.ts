@@ -95,9 +95,7 @@ export class LiveWriter implements ClusterWriter {
         isCopy: decision.isCopy === true,
       },
     );
-    const { refusals, volumes } = await this.#dependencies.writer.write(input, objects);
-    for (const message of volumes)
-      this.recordEvent({ type: 'Warning', reason: 'VolumeGrowthRefused', message });
+    const refusals = await this.#dependencies.writer.write(input, objects);
     for (const { isNew, kind, name, message } of refusals)
       if (isNew)
         this.recordEvent({ type: 'Warning', reason: 'ApplyRefused', message: `${kind} ${name}: ${message}` });
@@ -201,6 +199,7 @@ export class LiveWriter implements ClusterWriter {
     await executeAction(action, {
       ...this.#dependencies,
       cluster: cluster.metadata,
+      recordEvent: (event) => this.recordEvent(event),
       endpointOf: (pod) => this.#endpoint(pod),
       changeShards: async (change) => await liveShards.execute(cluster, change),
       startRestore: async () => await this.#startRestore(),

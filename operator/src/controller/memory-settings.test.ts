@@ -26,7 +26,7 @@ const { spec } = inputExample({
 test('a held template keeps its memory, and gets all other resources of the spec', () => {
   const limited = statefulSet({ requests: { cpu: '1', memory: '1Gi' }, limits: { cpu: '1', memory: '1Gi' } });
   assert.equal(readMemorySettings(spec, { statefulSet: limited, pods: [] }).templateLimit, 2 ** 30);
-  assert.deepEqual(withTemplateMemory(spec, limited).resources, {
+  assert.deepEqual(withTemplateMemory(spec, { statefulSet: limited, pods: [] }).resources, {
     requests: { cpu: '2', memory: '1Gi' },
     limits: { memory: '1Gi' },
   });
@@ -40,13 +40,21 @@ test('a template without a limit allows any amount, and keeps none', () => {
     templateLimit: Infinity,
     readyLimit: Infinity,
   });
-  assert.deepEqual(withTemplateMemory(spec, statefulSet({})).resources, { requests: { cpu: '2' } });
+  assert.deepEqual(withTemplateMemory(spec, { statefulSet: statefulSet({}), pods: [] }).resources, {
+    requests: { cpu: '2' },
+  });
 });
 
 const pod = (memory: string, status: string): LooseObject => ({
   ...statefulSet({}),
   spec: { containers: [{ name: 'node', resources: { limits: { memory } } }] },
   status: { conditions: [{ type: 'Ready', status }] },
+});
+
+test('a limit stays held while the StatefulSet is being replaced', () => {
+  const workload = { statefulSet: undefined, pods: [pod('1Gi', 'True')] };
+  assert.equal(readMemorySettings(spec, workload).templateLimit, 2 ** 30);
+  assert.deepEqual(withTemplateMemory(spec, workload).resources.limits, { memory: '1Gi' });
 });
 
 test('only a ready pod proves that its limit is enough', () => {

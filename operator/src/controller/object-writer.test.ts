@@ -15,7 +15,7 @@ import {
 import { KubeApi } from '../kube/kube-api.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
 import { CachedObjects, type ClusterObjects, type LooseObject } from './cluster-objects.ts';
-import { ObjectWriter, type Written } from './object-writer.ts';
+import { ObjectWriter, type WriteRefusal } from './object-writer.ts';
 
 const wanted = inputExample();
 const { namespace, name, uid } = wanted.metadata;
@@ -32,7 +32,7 @@ const NOTHING: ClusterObjects = {
 async function writeBeside(
   kind: typeof SERVICE,
   metadata: KubeObject['metadata'],
-): Promise<{ server: FakeApiServer; written: Written; refused: string[] }> {
+): Promise<{ server: FakeApiServer; written: WriteRefusal[]; refused: string[] }> {
   const server = new FakeApiServer();
   server.create(kind, {
     apiVersion: kind.apiVersion,
@@ -46,7 +46,7 @@ async function writeBeside(
     cached: new CachedObjects(new Map()),
   });
   const written = await writer.write(wanted, NOTHING);
-  return { server, written, refused: written.refusals.map((refusal) => `${refusal.kind} ${refusal.name}`) };
+  return { server, written, refused: written.map((refusal) => `${refusal.kind} ${refusal.name}`) };
 }
 
 suite('ObjectWriter', () => {
@@ -54,10 +54,7 @@ suite('ObjectWriter', () => {
     const taken = { name: `${name}-leader`, labels: { [LABEL]: `${name}-leader` } };
     const { server, written, refused } = await writeBeside(SERVICE, taken);
     assert.deepEqual(refused, [`Service ${name}-leader`]);
-    assert.match(
-      written.refusals[0]?.message ?? '',
-      new RegExp(`belongs to the PaxosCluster ${name}-leader`),
-    );
+    assert.match(written[0]?.message ?? '', new RegExp(`belongs to the PaxosCluster ${name}-leader`));
     assert.deepEqual(server.get(SERVICE, { namespace, name: taken.name }).metadata.labels, taken.labels);
     assert.ok(server.find(SERVICE, { namespace, name }) !== undefined);
   });
@@ -65,7 +62,7 @@ suite('ObjectWriter', () => {
   test('reports an object of a user, and creates no pods while they need it', async () => {
     const { server, written, refused } = await writeBeside(CONFIG_MAP, { name: `${name}-orders` });
     assert.deepEqual(refused, [`ConfigMap ${name}-orders`]);
-    assert.match(written.refusals[0]?.message ?? '', /does not belong to this cluster/);
+    assert.match(written[0]?.message ?? '', /does not belong to this cluster/);
     assert.equal(server.find(STATEFUL_SET, { namespace, name }), undefined);
   });
 
@@ -97,10 +94,10 @@ suite('ObjectWriter', () => {
       cached: new CachedObjects(new Map()),
     });
     server.fail(1, new Refused(403, 'Forbidden', 'exceeded quota'), ({ method }) => method === 'PATCH');
-    assert.equal((await writer.write(wanted, NOTHING)).refusals[0]?.isNew, true);
-    assert.equal((await writer.write(wanted, NOTHING)).refusals[0]?.isNew, false);
+    assert.equal((await writer.write(wanted, NOTHING))[0]?.isNew, true);
+    assert.equal((await writer.write(wanted, NOTHING))[0]?.isNew, false);
     writer.forget({ namespace, name });
-    assert.deepEqual((await writer.write(wanted, NOTHING)).refusals, []);
+    assert.deepEqual(await writer.write(wanted, NOTHING), []);
   });
 
   test('labels a claim that a user created for a pod', async () => {
@@ -120,7 +117,7 @@ suite('ObjectWriter', () => {
     });
     // The volume of the first pod is lost, and the writer must not recreate it.
     const pods = [0, 1].map((ordinal) => ({ metadata: { name: `${name}-${ordinal}` } }) as LooseObject);
-    assert.deepEqual((await writer.write(wanted, { ...NOTHING, pods })).refusals, []);
+    assert.deepEqual(await writer.write(wanted, { ...NOTHING, pods }), []);
     const [only, ...more] = server.list(PERSISTENT_VOLUME_CLAIM);
     assert.deepEqual(more, []);
     assert.equal(only?.metadata.labels?.['own'], 'a');

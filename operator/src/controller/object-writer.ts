@@ -53,7 +53,7 @@ import {
   unlabelledClaims,
   unlessGone,
 } from './retained-objects.ts';
-import { isMounted, mustGrow, statusOf } from './read-objects.ts';
+import { isMounted, statusOf } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
 import { changedClaimOwners, setClaimOwners } from './sharding/claim-owners.ts';
 import { shardLabelPatch } from './sharding/siblings.ts';
@@ -65,8 +65,6 @@ const SHARED_KINDS: readonly Kind[] = [SECRET, SERVICE_ACCOUNT];
  * Secrets.
  */
 const EXISTING_AGE_MS = 60_000;
-/** How often the operator retries a volume expansion, in case the StorageClass allows it later. */
-const REFUSED_AGE_MS = 300_000;
 /** For retries of refused objects: a quota or an admission policy may change without an event. */
 const REFUSED_BACKOFF: BackoffPolicy = { initialMs: 1_000, maxMs: 60_000, jitter: 'equal' };
 
@@ -76,11 +74,9 @@ export interface WritingTools {
   readonly cached: CachedObjects;
 }
 
-export interface Written {
-  /** `isNew`: the API server has not given this message for this object before. */
-  readonly refusals: readonly (ApplyRefusal & { readonly isNew: boolean })[];
-  /** A message for each volume that cannot grow. */
-  readonly volumes: readonly string[];
+export interface WriteRefusal extends ApplyRefusal {
+  /** The API server has not given this message for this object before. */
+  readonly isNew: boolean;
 }
 
 interface RefusedObject {
@@ -101,8 +97,6 @@ interface ClusterRefusals {
   readonly existing: Map<string, { readonly text: string; readonly atMs: number }>;
   /** The version of each DaemonSet and Deployment whose dependents are kept out of backups, by name. */
   readonly labelled: Map<string, string>;
-  /** Claims that could not grow, by uid. */
-  readonly claims: Map<string, { readonly size: string; readonly atMs: number }>;
 }
 
 export class ObjectWriter {
@@ -133,7 +127,6 @@ export class ObjectWriter {
       tracked: new Map(),
       existing: new Map(),
       labelled: new Map(),
-      claims: new Map(),
     };
     this.#refusals.set(key, known);
     return known;
@@ -142,16 +135,17 @@ export class ObjectWriter {
   /**
    * Returns the objects that the API server rejects. A rejection does not prevent writing the other objects.
    */
-  async write(input: DesiredStateInput, objects: ClusterObjects): Promise<Written> {
-    const refusals: Written['refusals'][number][] = [];
-    const note = (refusal: Written['refusals'][number] | undefined): void => {
+  async write(input: DesiredStateInput, objects: ClusterObjects): Promise<WriteRefusal[]> {
+    const refusals: WriteRefusal[] = [];
+    const note = (refusal: WriteRefusal | undefined): void => {
       if (refusal !== undefined) refusals.push(refusal);
     };
     const refused = this.#refusalsOf(input);
     const labelRefusals = await this.#updateLabels(refused, input, objects);
     for (const object of this.#wanted(input, objects)) {
       // The first pods start only after all the objects that they need, or that protect them, exist.
-      const isFirst = kindOf(object) === STATEFUL_SET && objects.statefulSet === undefined;
+      const isFirst =
+        kindOf(object) === STATEFUL_SET && objects.statefulSet === undefined && objects.pods.length === 0;
       if (isFirst && refusals.length > 0) continue;
       const { kind, metadata } = object;
       // Gateways start only after the policies that protect them and admit them to the replicas.
@@ -174,22 +168,15 @@ export class ObjectWriter {
       const remove = async (): Promise<void> => await this.#remove(reference, input, objects);
       note(await this.#attempt(refused.objects, { kind, name }, 'removed', remove));
     }
-    const uids = new Set(objects.claims.map(({ metadata }) => metadata.uid));
-    for (const uid of refused.claims.keys()) if (!uids.has(uid)) refused.claims.delete(uid);
-    const volumes: string[] = [];
-    for (const claim of objects.claims) {
-      const refusal = await this.#grow(refused, claim, input);
-      if (refusal !== undefined) volumes.push(refusal);
-    }
     await this.#protectFromRestores(input, objects, note);
-    return { refusals: [...refusals, ...labelRefusals], volumes };
+    return [...refusals, ...labelRefusals];
   }
 
   /** Labels what earlier templates have created. It removes the pods that were restored anyway. */
   async #protectFromRestores(
     input: DesiredStateInput,
     { archivePods = [] }: ClusterObjects,
-    note: (refusal: Written['refusals'][number] | undefined) => void,
+    note: (refusal: WriteRefusal | undefined) => void,
   ): Promise<void> {
     const { api, cached } = this.#tools;
     const { tracked, labelled } = this.#refusalsOf(input);
@@ -241,9 +228,9 @@ export class ObjectWriter {
     { tracked: refused }: ClusterRefusals,
     { metadata, spec }: DesiredStateInput,
     objects: ClusterObjects,
-  ): Promise<Written['refusals']> {
+  ): Promise<WriteRefusal[]> {
     const { api, cached } = this.#tools;
-    const refusals: (Written['refusals'][number] | undefined)[] = [];
+    const refusals: (WriteRefusal | undefined)[] = [];
     const retained = cached.retained(metadata).filter((live) => !awaitsScheduler(live, Date.now()));
     for (const claim of retained.filter(({ kind }) => kind === PERSISTENT_VOLUME_CLAIM.kind)) {
       const owners = changedClaimOwners({ metadata, spec }, objects.resource, claim);
@@ -292,7 +279,7 @@ export class ObjectWriter {
     { kind, name }: { kind: string; name: string },
     desired: unknown,
     write: () => Promise<void>,
-  ): Promise<Written['refusals'][number] | undefined> {
+  ): Promise<WriteRefusal | undefined> {
     const key = `${kind}/${name}`;
     const last = refused.get(key);
     const isSame = last !== undefined && last.text === canonicalJson(desired);
@@ -373,30 +360,6 @@ export class ObjectWriter {
       if (!(error instanceof NotFound)) throw error;
     }
     applier.forget(kind, { name, namespace: metadata.namespace });
-  }
-
-  async #grow(
-    { claims: refused }: ClusterRefusals,
-    claim: LooseObject,
-    { spec, metadata }: DesiredStateInput,
-  ): Promise<string | undefined> {
-    const { name, uid } = claim.metadata;
-    const { size } = spec.storage;
-    const last = refused.get(uid);
-    const isRefused = last?.size === size && performance.now() - last.atMs < REFUSED_AGE_MS;
-    if (!mustGrow(claim, size) || isRefused) return undefined;
-    const patch = {
-      metadata: { uid },
-      spec: { resources: { requests: { storage: size } } },
-    };
-    try {
-      await this.#tools.api.patch(PERSISTENT_VOLUME_CLAIM, { name, namespace: metadata.namespace }, patch);
-      return undefined;
-    } catch (error) {
-      if (!isRefusal(error)) throw error;
-      refused.set(uid, { size, atMs: performance.now() });
-      return `${name} cannot grow to ${size}: ${error.message}`;
-    }
   }
 }
 

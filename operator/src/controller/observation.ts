@@ -9,6 +9,7 @@ import type { ServerSideApplier } from '../kube/server-side-apply.ts';
 import type { EventRecorder } from '../kube/event-recorder.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { Observed } from '../plan/observed.ts';
+import { isTemplateOutdated } from '../plan/storage/claim-template.ts';
 import type { ReplicaClient } from '../replica-client/replica-client.ts';
 import type { EffectiveCluster } from '../resource/copied-spec.ts';
 import { hasGatewaysByDefault } from '../resource/default-gateways.ts';
@@ -20,7 +21,9 @@ import { withTemplateMemory } from './memory-settings.ts';
 import { isOpenByDefault } from './open-replicas.ts';
 import type { ObjectWriter } from './object-writer.ts';
 import type { PodUserResolver } from './pod-user-resolver.ts';
-import { readPodsAndVolumes, surplusVolumesGo, templateStorage } from './read-objects.ts';
+import { templateStorage } from './read-claims.ts';
+import { readPodsAndVolumes, surplusVolumesGo } from './read-objects.ts';
+import type { RefusedChanges } from './refused-changes.ts';
 import { isPlacingFirstPods } from './retained-objects.ts';
 import type { ClusterCredentials, SharedSecrets } from './shared-secrets.ts';
 import type { ClusterNetwork } from '../desired/cluster-network.ts';
@@ -37,6 +40,7 @@ export interface ClusterDependencies extends GatewaySources {
   readonly secrets: SharedSecrets;
   readonly podUsers: PodUserResolver;
   readonly infrastructure: Infrastructure;
+  readonly refusedChanges: RefusedChanges;
   readonly watchPeriods: WatchPeriods;
   readonly events: EventRecorder;
   readonly operator: OperatorPods | undefined;
@@ -56,6 +60,8 @@ export interface Basis {
   readonly credentials: Credentials;
   /** The pod template must not get the memory limit of the spec yet. */
   readonly holdsMemoryLimit: boolean;
+  /** The size of new claims, which may differ from that of the spec. */
+  readonly claimSize: string;
 }
 
 /** The observed state, and what is needed to act on it. */
@@ -68,19 +74,22 @@ export interface Observation extends Observed {
 /** The fields that `decided` lacks get placeholders, which suits objects that do not depend on them. */
 export function desiredInput(
   dependencies: ClusterDependencies,
-  { cluster: { metadata, spec, status }, objects, credentials, holdsMemoryLimit }: Basis,
+  { cluster: { metadata, spec, status }, objects, credentials, holdsMemoryLimit, claimSize }: Basis,
   decided: Partial<DesiredStateInput> = {},
 ): DesiredStateInput {
-  const { pods, volumes } = readPodsAndVolumes(metadata.name, objects, spec.storage.size);
+  const { pods, volumes } = readPodsAndVolumes(metadata.name, objects);
+  const storage = { ...spec.storage, size: claimSize };
+  const template = templateStorage(objects.statefulSet);
   const { podCount = 0 } = decided;
   return {
     metadata,
-    spec: holdsMemoryLimit ? withTemplateMemory(spec, objects.statefulSet) : spec,
+    spec: { ...(holdsMemoryLimit ? withTemplateMemory(spec, objects) : spec), storage },
     surplusVolumesGo: surplusVolumesGo(podCount, { pods, volumes }),
     isOpenByDefault: isOpenByDefault(spec.image, objects, pods),
     hasGatewaysByDefault: hasGatewaysByDefault(status),
     placingFirstPods: isPlacingFirstPods(objects, dependencies.clockMs()),
-    templateStorage: templateStorage(objects.statefulSet),
+    templateStorage: template,
+    replacesStatefulSet: isTemplateOutdated(template, storage),
     operator: dependencies.operator,
     network: dependencies.network,
     served: dependencies.optionalKinds.served,

@@ -46,7 +46,7 @@ function nextTemplate(
     statefulSet: live && object('demo', { spec: { template: live } }),
     pods: ofPods.map((template, ordinal) => object(`demo-${ordinal}`, { spec: template.spec, status })),
   };
-  const { pods } = readPodsAndVolumes('demo', { ...workload, claims: [] }, '10Gi');
+  const { pods } = readPodsAndVolumes('demo', { ...workload, claims: [] });
   return podTemplate({ ...input, isOpenByDefault: isOpenByDefault(input.spec.image, workload, pods) });
 }
 

@@ -36,6 +36,7 @@ import { ObjectWriter } from './object-writer.ts';
 import { PodRejections } from './pod-rejections.ts';
 import { PodUserResolver } from './pod-user-resolver.ts';
 import type { ReadTools } from './recent-reads.ts';
+import { RefusedChanges } from './refused-changes.ts';
 import { RefusingSliceController } from './refusing-slice-controller.ts';
 import { SharedSecrets } from './shared-secrets.ts';
 import { timeText } from './status-record.ts';
@@ -121,6 +122,7 @@ export class PaxosClusterController {
       api,
       applier,
       writer: new ObjectWriter({ api, applier, cached: this.cached }),
+      refusedChanges: new RefusedChanges(clockMs),
       cached: this.cached,
       server: new ServerObjects(api),
       replicas: this.#replicas,

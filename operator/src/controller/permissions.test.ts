@@ -86,6 +86,17 @@ suite('the permissions of the operator', () => {
     });
     await settled('5/5');
 
+    // The memory limit rises. This server cannot resize pods, but one of them already has the new limit.
+    const resources = { limits: { memory: '2Gi' }, requests: { memory: '2Gi' } };
+    const resized = { namespace: NAMESPACE, name: 'demo-4' };
+    server.patch(POD, resized, { spec: { containers: [{ name: 'node', image: 'good:2', resources }] } });
+    world.spec = { ...world.spec, image: 'good:2.1' };
+    server.patch(PAXOS_CLUSTER, DEMO, { spec: { image: 'good:2.1', resources } });
+    await eventually('the restarts', () =>
+      [...world.pods.values()].every(({ image }) => image === 'good:2.1'),
+    );
+    await settled('5/5');
+
     // The operator adopts its objects again after it lost them.
     const owned = OWNED_KINDS.flatMap((kind) =>
       server.list(kind, NAMESPACE).map(({ metadata }) => [kind, metadata] as const),

@@ -4,6 +4,7 @@
  */
 import {
   CONFIG_MAP,
+  CONTROLLER_REVISION,
   DAEMON_SET,
   DEPLOYMENT,
   ENDPOINT_SLICE,
@@ -29,7 +30,7 @@ export type Verb = 'get' | 'list' | 'watch' | 'create' | 'update' | 'patch' | 'd
 
 export interface Permission {
   readonly kind: Kind;
-  readonly subresource?: 'status' | 'eviction';
+  readonly subresource?: 'status' | 'eviction' | 'resize';
   readonly verbs: readonly Verb[];
 }
 
@@ -51,6 +52,9 @@ export const CLUSTER_PERMISSIONS: readonly Permission[] = [
   { kind: POD, verbs: [...WATCHED, 'create', 'patch', 'delete'] },
   // Restarts of serving pods respect PodDisruptionBudgets.
   { kind: POD, subresource: 'eviction', verbs: ['create'] },
+  // More memory needs no restart, if the pod's revision differs from the current one in nothing else.
+  { kind: POD, subresource: 'resize', verbs: ['patch'] },
+  { kind: CONTROLLER_REVISION, verbs: ['get'] },
   // The StatefulSet creates claims. The operator annotates and enlarges them, creates the first one for a
   // restore, and deletes those that wait for a volume of a wrong class or belong to a member that it
   // replaces.

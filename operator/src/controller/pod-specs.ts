@@ -1,5 +1,6 @@
 /** Reads what the pods of a cluster were started with, which can differ from the current spec. */
 import type { SchedulablePod } from '../desired/node-selection.ts';
+import type { Resources } from '../plan/observed.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
 
 export type Workload = Pick<ClusterObjects, 'statefulSet' | 'pods'>;
@@ -10,7 +11,9 @@ export interface PodSpec {
     readonly image?: string;
     readonly args?: readonly string[];
     readonly env?: readonly { readonly name: string }[];
+    readonly resources?: Resources;
   }[];
+  readonly initContainers?: PodSpec['containers'];
   readonly volumes?: readonly { readonly name: string; readonly secret?: { readonly secretName?: string } }[];
 }
 

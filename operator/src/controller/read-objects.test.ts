@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { podExample, NEW_REPLICA_ID, volumeExample } from '../../testing/observed-example.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
-import { isMounted, mustGrow, readPodsAndVolumes, surplusVolumesGo } from './read-objects.ts';
+import { isMounted, readPodsAndVolumes, surplusVolumesGo } from './read-objects.ts';
 
 const metadata = { name: 'demo', namespace: 'shop', uid: 'u', resourceVersion: '1', generation: 2 };
 const mounting = (secretName: string): object => ({
@@ -37,20 +37,6 @@ suite('isMounted()', () => {
     assert.ok(!isMounted('demo-auth', objectsOf(anew, 2, anew, anew)));
     assert.ok(!isMounted('demo-auth', objectsOf({}, 2, {}, {})));
     assert.ok(!isMounted('demo-auth', { ...objectsOf(anew, 1), statefulSet: undefined }));
-  });
-});
-
-const claim = (phase: string, storage = '1Gi'): LooseObject =>
-  object({ spec: { resources: { requests: { storage } } }, status: { phase } });
-
-suite('mustGrow()', () => {
-  test('is true only for a bound claim that requests less than the spec', () => {
-    assert.ok(mustGrow(claim('Bound'), '2Gi'));
-    assert.ok(!mustGrow(claim('Bound', '2Gi'), '2Gi'));
-  });
-
-  test('is false for an unbound claim, whose size cannot change', () => {
-    for (const phase of ['Pending', 'Lost']) assert.ok(!mustGrow(claim(phase), '2Gi'));
   });
 });
 
@@ -102,7 +88,7 @@ test('readPodsAndVolumes() names a sidecar that keeps a running replica from bei
     { name: 'side', state: { waiting: { reason: 'CrashLoopBackOff' } } },
   ];
   const pods = [object({ metadata: { name: 'demo-0' }, status: { containerStatuses } })];
-  assert.partialDeepStrictEqual(readPodsAndVolumes('demo', { pods, claims: [] }, '1Gi').pods, [
+  assert.partialDeepStrictEqual(readPodsAndVolumes('demo', { pods, claims: [] }).pods, [
     {
       running: true,
       sidecars: [{ startedMs: 1_000, restarted: true }],
@@ -118,14 +104,10 @@ const named = (name: string, fields: object = {}, more: object = {}): LooseObjec
 
 test('pods and volumes are read in the same order from any source', () => {
   const ordinals = [2, 0, 1];
-  const read = readPodsAndVolumes(
-    'demo',
-    {
-      pods: ordinals.map((each) => named(`demo-${each}`)),
-      claims: ordinals.map((each) => named(`data-demo-${each}`)),
-    },
-    '1Gi',
-  );
+  const read = readPodsAndVolumes('demo', {
+    pods: ordinals.map((each) => named(`demo-${each}`)),
+    claims: ordinals.map((each) => named(`data-demo-${each}`)),
+  });
   for (const list of [read.pods, read.volumes])
     assert.deepEqual(
       list.map(({ ordinal }) => ordinal),
@@ -145,7 +127,7 @@ test('the newest failure of any container is read, also after it has restarted',
       { name: 'node', state: { running: {} }, lastState: ended('OOMKilled', 137, 2) },
     ],
   };
-  const [pod] = readPodsAndVolumes('demo', { pods: [named('demo-0', { status })], claims: [] }, '1Gi').pods;
+  const [pod] = readPodsAndVolumes('demo', { pods: [named('demo-0', { status })], claims: [] }).pods;
   assert.deepEqual(pod?.lastFailure, {
     container: 'node',
     reason: 'OOMKilled',
@@ -160,7 +142,7 @@ const isReplaceable = (more: object, source: object = {}): boolean | undefined =
     status: { phase: 'Pending' },
   };
   const claims = [named('data-demo-0', fields, more)];
-  return readPodsAndVolumes('demo', { pods: [], claims }, '1Gi').volumes[0]?.pending?.replaceable;
+  return readPodsAndVolumes('demo', { pods: [], claims }).volumes[0]?.pending?.replaceable;
 };
 
 test('only a generated claim without a source is replaceable', () => {
@@ -173,4 +155,38 @@ test('only a generated claim without a source is replaceable', () => {
   assert.equal(isReplaceable({ labels: { 'paxoskv.dev/cluster': 'demo' } }), false);
   for (const source of [{ volumeName: 'kept' }, { dataSource: { name: 'monday' } }])
     assert.equal(isReplaceable(generated, source), false);
+});
+
+const infeasibility = (storage: string, state: string): string | undefined => {
+  const status = {
+    allocatedResources: { storage: '1Pi' },
+    allocatedResourceStatuses: { storage: state },
+    conditions: [{ type: 'ControllerResizeError', message: 'the maximum is 64Ti' }],
+  };
+  const claims = [named('data-demo-0', { spec: { resources: { requests: { storage } } }, status })];
+  return readPodsAndVolumes('demo', { pods: [], claims }).volumes[0]?.infeasibility;
+};
+
+test('an expansion is infeasible only if the storage says so about the present request', () => {
+  assert.equal(
+    infeasibility('1Pi', 'ControllerResizeInfeasible'),
+    'ControllerResizeInfeasible: the maximum is 64Ti',
+  );
+  assert.equal(infeasibility('1Pi', 'ControllerResizeInProgress'), undefined);
+  assert.equal(infeasibility('20Gi', 'ControllerResizeInfeasible'), undefined);
+});
+
+const resizing = (observedGeneration: number) => {
+  const spec = { containers: [{ name: 'node', resources: { limits: { memory: '2Gi' } } }] };
+  const status = {
+    conditions: [{ type: 'PodResizePending', reason: 'Deferred', message: 'no room', observedGeneration }],
+    containerStatuses: [{ name: 'node', state: { running: {} }, resources: { limits: { memory: '1Gi' } } }],
+  };
+  return readPodsAndVolumes('demo', { pods: [named('demo-0', { spec, status })], claims: [] }).pods[0]
+    ?.resources;
+};
+
+test('a pod has the limit that its kubelet reports, and only the obstacle of its last resize', () => {
+  assert.partialDeepStrictEqual(resizing(2), { limit: 2 ** 30, obstacle: 'Deferred: no room' });
+  assert.equal(resizing(1)?.obstacle, undefined);
 });

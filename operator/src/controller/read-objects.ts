@@ -1,33 +1,24 @@
 /** Converts objects of the API server to the observed state. */
-import { LEADER_ROLE, ROLE_LABEL, SERVING_LABEL, TRACKING_LABEL } from '../desired/labels.ts';
-import { DATA_VOLUME } from '../desired/names.ts';
+import { LEADER_ROLE, REVISION_LABEL, ROLE_LABEL, SERVING_LABEL, SPARE_LABEL } from '../desired/labels.ts';
 import { ORDERS_KEY } from '../desired/orders.ts';
-import { KEPT_BY_ARGO_CD, SYNC_OPTIONS } from '../desired/owned-object.ts';
-import { STORAGE_CLASS_ANNOTATION } from '../desired/stateful-set.ts';
 import {
   type ContainerFailure,
   type Observed,
   type ObservedPod,
-  type ObservedVolume,
   ordinalOf,
   type Orders,
-  type RequestedStorage,
-  type TemplateStorage,
+  type Resources,
 } from '../plan/observed.ts';
-import { parseQuantity } from '../resource/quantity.ts';
+import { bytesOf } from '../resource/quantity.ts';
 import { statusMessage } from '../resource/status/message.ts';
 import type { ClusterObjects, LooseObject } from './cluster-objects.ts';
-import { podSpec } from './pod-specs.ts';
+import { type PodSpec, podSpec } from './pod-specs.ts';
+import { readVolume } from './read-claims.ts';
 
-export const CLUSTER_ID_ANNOTATION = 'paxoskv.dev/cluster-id';
-export const REPLICA_ID_ANNOTATION = 'paxoskv.dev/replica-id';
-export const REMOVED_REPLICA_ID_ANNOTATION = 'paxoskv.dev/removed-replica-id';
-/** The namespace in which the replica on a volume last ran. */
-export const NAMESPACE_ANNOTATION = 'paxoskv.dev/namespace';
-export const RESTORED_FROM_ANNOTATION = 'paxoskv.dev/restored-from';
-const REVISION_LABEL = 'controller-revision-hash';
 /** The container that runs the replica. */
 export const CONTAINER = 'node';
+/** The container that runs before it, with the same resources. */
+export const INIT_CONTAINER = 'prepare';
 
 interface PodStatus {
   readonly phase?: string;
@@ -42,6 +33,7 @@ interface PodStatus {
     readonly reason?: string;
     readonly message?: string;
     readonly lastTransitionTime?: string;
+    readonly observedGeneration?: number;
   }[];
   readonly initContainerStatuses?: readonly ContainerStatus[];
   readonly containerStatuses?: readonly ContainerStatus[];
@@ -52,6 +44,8 @@ export interface ContainerStatus {
   readonly started?: boolean;
   readonly ready?: boolean;
   readonly restartCount?: number;
+  /** Kubernetes reports this if it can resize the container. */
+  readonly resources?: Resources;
   readonly state?: ContainerState;
   readonly lastState?: ContainerState;
 }
@@ -95,7 +89,35 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
     createdMs: Date.parse(metadata.creationTimestamp ?? ''),
     labelledLeader: metadata.labels?.[ROLE_LABEL] === LEADER_ROLE,
     labelledServing: metadata.labels?.[SERVING_LABEL] === 'true',
+    ...(metadata.labels?.[SPARE_LABEL] !== undefined && { labelledSpare: true }),
+    ...(running && { resources: resourcesOf(pod) }),
   };
+}
+
+export function resourcesOf(pod: LooseObject): NonNullable<ObservedPod['resources']> {
+  const { conditions = [], containerStatuses = [] } = statusOf(pod);
+  const asked = replicaResources(podSpec(pod));
+  const initial = podSpec(pod).initContainers?.find(({ name }) => name === INIT_CONTAINER);
+  const failure = conditions.find(
+    ({ type, reason, observedGeneration = Infinity }) =>
+      (type === 'PodResizePending' || (type === 'PodResizeInProgress' && reason === 'Error')) &&
+      observedGeneration >= (pod.metadata.generation ?? 0),
+  );
+  return {
+    asked,
+    limit: memoryLimitOf(containerStatuses.find(({ name }) => name === CONTAINER)?.resources ?? asked),
+    initialLimit: memoryLimitOf(initial?.resources ?? asked),
+    ...(failure && { obstacle: statusMessage(`${failure.reason}: ${failure.message}`) }),
+  };
+}
+
+export function replicaResources({ containers = [] }: PodSpec): Resources {
+  return containers.find(({ name }) => name === CONTAINER)?.resources ?? {};
+}
+
+/** In bytes, or Infinity without a limit. */
+export function memoryLimitOf({ limits }: Resources): number {
+  return limits?.memory === undefined ? Infinity : bytesOf(limits.memory);
 }
 
 function imageOf(pod: LooseObject): Pick<ObservedPod, 'image'> {
@@ -184,7 +206,6 @@ function sidecarTrouble({
 export function readPodsAndVolumes(
   cluster: string,
   { pods, claims }: Pick<ClusterObjects, 'pods' | 'claims'>,
-  wantedSize: string,
 ): Pick<Observed, 'pods' | 'volumes'> {
   return {
     pods: pods
@@ -192,7 +213,7 @@ export function readPodsAndVolumes(
       .filter((pod) => pod !== undefined)
       .toSorted(byOrdinal),
     volumes: claims
-      .map((claim) => readVolume(cluster, claim, wantedSize))
+      .map((claim) => readVolume(cluster, claim))
       .filter((volume) => volume !== undefined)
       .toSorted(byOrdinal),
   };
@@ -213,106 +234,6 @@ export function isReady(pod: LooseObject): boolean {
 
 export function statusOf(pod: LooseObject): PodStatus {
   return pod['status'] ?? {};
-}
-
-interface ClaimFields {
-  readonly spec?: {
-    readonly storageClassName?: string;
-    readonly resources?: { readonly requests?: { readonly storage?: string } };
-    readonly volumeName?: string;
-    readonly selector?: object;
-    readonly dataSource?: object;
-    readonly dataSourceRef?: object;
-  };
-  readonly status?: { readonly phase?: string; readonly capacity?: { readonly storage?: string } };
-}
-
-/** Undefined for a claim that does not belong to a pod of the StatefulSet. */
-function readVolume(cluster: string, claim: LooseObject, wantedSize: string): ObservedVolume | undefined {
-  const { metadata } = claim;
-  const prefix = `${DATA_VOLUME}-`;
-  const ordinal = metadata.name.startsWith(prefix)
-    ? ordinalOf(cluster, metadata.name.slice(prefix.length))
-    : undefined;
-  if (ordinal === undefined) return undefined;
-  const { status } = claim as ClaimFields;
-  const annotations = metadata.annotations ?? {};
-  return {
-    name: metadata.name,
-    uid: metadata.uid,
-    resourceVersion: metadata.resourceVersion,
-    ordinal,
-    deleting: metadata.deletionTimestamp !== undefined,
-    bound: status?.phase === 'Bound',
-    ...provisioningOf(claim),
-    pending: readPendingClaim(claim),
-    tooSmall: shortfall(claim, wantedSize),
-    clusterId: annotations[CLUSTER_ID_ANNOTATION],
-    replicaId: annotations[REPLICA_ID_ANNOTATION],
-    removedReplicaId: annotations[REMOVED_REPLICA_ID_ANNOTATION],
-    ...(NAMESPACE_ANNOTATION in annotations && { namespace: annotations[NAMESPACE_ANNOTATION] }),
-    ...(RESTORED_FROM_ANNOTATION in annotations && { restoredFrom: annotations[RESTORED_FROM_ANNOTATION] }),
-  };
-}
-
-function provisioningOf(
-  claim: LooseObject,
-): Pick<ObservedVolume, 'volumeName' | 'provisioned' | 'selectedNode'> {
-  const { volumeName } = (claim as ClaimFields).spec ?? {};
-  const { annotations = {} } = claim.metadata;
-  const selectedNode = annotations['volume.kubernetes.io/selected-node'];
-  return {
-    ...(volumeName === undefined ? {} : { volumeName }),
-    ...('volume.kubernetes.io/storage-provisioner' in annotations ? { provisioned: true } : {}),
-    ...(selectedNode === undefined ? {} : { selectedNode }),
-  };
-}
-
-function readPendingClaim(claim: LooseObject): ObservedVolume['pending'] {
-  const { spec = {}, status } = claim as ClaimFields;
-  const requested = requestedStorage({ spec });
-  if (status?.phase !== 'Pending' || requested === undefined) return undefined;
-  const { labels = {}, annotations = {}, creationTimestamp = '' } = claim.metadata;
-  // The operator replaces this label of the claim template with the annotation. A user's claim gets neither.
-  const isGenerated =
-    labels[TRACKING_LABEL] !== undefined || annotations[SYNC_OPTIONS] === KEPT_BY_ARGO_CD[SYNC_OPTIONS];
-  const source = spec.volumeName ?? spec.selector ?? spec.dataSource ?? spec.dataSourceRef;
-  return {
-    ...requested,
-    createdMs: Date.parse(creationTimestamp),
-    replaceable: isGenerated && source === undefined,
-  };
-}
-
-function shortfall(claim: LooseObject, wantedSize: string): ObservedVolume['tooSmall'] {
-  const { spec, status } = claim as ClaimFields;
-  const requested = spec?.resources?.requests?.storage;
-  const capacity = status?.capacity?.storage;
-  if (requested !== undefined && isSmaller(requested, wantedSize))
-    return { grows: false, message: `requests ${requested} instead of ${wantedSize}` };
-  if (capacity !== undefined && isSmaller(capacity, wantedSize))
-    return { grows: true, message: `has ${capacity} of ${wantedSize}` };
-  return undefined;
-}
-
-/**
- * Whether the claim requests less than the spec. The size of an unbound claim cannot change, so it grows
- * after it is bound.
- */
-export function mustGrow(claim: LooseObject, wantedSize: string): boolean {
-  const { spec, status } = claim as ClaimFields;
-  const requested = spec?.resources?.requests?.storage;
-  return (
-    status?.phase === 'Bound' &&
-    requested !== undefined &&
-    claim.metadata.deletionTimestamp === undefined &&
-    isSmaller(requested, wantedSize)
-  );
-}
-
-function isSmaller(left: string, right: string): boolean {
-  const [one, other] = [parseQuantity(left), parseQuantity(right)];
-  return one !== undefined && other !== undefined && one < other;
 }
 
 /** Undefined if there are none or they are invalid. */
@@ -337,23 +258,6 @@ export function readOrders(configMap: LooseObject | undefined): Orders | undefin
     ...(volumeClaims && { volumeClaims }),
     ...(pods && { pods }),
   };
-}
-
-/** What the claim template of the StatefulSet requests. */
-export function templateStorage(statefulSet: LooseObject | undefined): TemplateStorage | undefined {
-  const { volumeClaimTemplates } = (statefulSet?.['spec'] ?? {}) as {
-    volumeClaimTemplates?: readonly ClaimFields[];
-  };
-  const storage = requestedStorage(volumeClaimTemplates?.[0] ?? {});
-  return storage && { ...storage, askedClass: statefulSet?.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] };
-}
-
-function requestedStorage({ spec }: ClaimFields): RequestedStorage | undefined {
-  const { storageClassName, resources } = spec ?? {};
-  const size = resources?.requests?.storage;
-  return size === undefined
-    ? undefined
-    : { size, ...(storageClassName === undefined ? {} : { storageClassName }) };
 }
 
 interface PodFields {

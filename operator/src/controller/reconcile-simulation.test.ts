@@ -15,7 +15,7 @@ import { WAKING_MS_MAX } from '../plan/hibernation.ts';
 
 const SPEC: WorldSpec = { replicas: 3, paused: false, image: 'good-1', retainsWhenScaled: true };
 /** A cluster must match its spec after this many reconciles. */
-const RECONCILES_MAX = 400;
+const RECONCILES_MAX = 600;
 
 async function tryReconcile(
   world: World,
@@ -42,7 +42,7 @@ function isAsAskedFor(world: World): boolean {
   const status = (type: string): string | undefined => conditions.find((each) => each.type === type)?.status;
   return (
     observedGeneration === world.generation &&
-    ['Available', 'QuorumAvailable', 'MembersReady', 'MembersUpdated'].every(
+    ['Available', 'QuorumAvailable', 'MembersReady', 'MembersUpdated', 'StorageReady'].every(
       (type) => status(type) === 'True',
     ) &&
     ['Progressing', 'Degraded'].every((type) => status(type) === 'False') &&
@@ -100,6 +100,16 @@ const happening: fc.Arbitrary<ScenarioStep> = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant('image' as const),
       image: fc.constantFrom('good-1', 'good-2', 'bad-3'),
+    }),
+  },
+  {
+    weight: 3,
+    arbitrary: fc.record({
+      kind: fc.constant('storage' as const),
+      storage: fc.record({
+        size: fc.constantFrom('5Gi', '10Gi', '20Gi'),
+        storageClassName: fc.constantFrom('standard', 'elastic', 'missing'),
+      }),
     }),
   },
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('pause' as const), paused: fc.boolean() }) },

@@ -47,6 +47,8 @@ export function isHeldBack(
     // The pod could not read its orders.
     return isRefused('ConfigMap');
   }
+  // Its successor would be refused too, and the pods would have no controller.
+  if (action.kind === 'deleteStatefulSet') return isRefused('StatefulSet');
   // The StatefulSet could not remove its pod afterwards.
   if (action.kind === 'disconnectClients') return isRefused('StatefulSet');
   const pod = action.kind === 'removeMember' && members.find(({ id }) => id === action.id)?.pod;

@@ -1,13 +1,14 @@
 /** The input from which the objects of a cluster are generated. */
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
+import type { TemplateStorage } from '../resource/spec/storage.ts';
 import type { PodUser } from './pod-user.ts';
 import type { ClusterTls } from './tls-settings.ts';
 import type { ClusterNetwork } from './cluster-network.ts';
 
 export interface DesiredStateInput {
   readonly metadata: Pick<PaxosCluster['metadata'], 'name' | 'namespace' | 'uid'>;
-  /** `gateway` is as `withDefaultGateways` returns it. */
+  /** `gateway` is as `withDefaultGateways` returns it, and `storage.size` is that of new claims. */
   readonly spec: PaxosClusterSpec;
   /**
    * The current number of pods. It can differ from the spec, since members are added and removed one at a
@@ -43,11 +44,9 @@ export interface DesiredStateInput {
   /** The passwords of the users in the spec, keyed by user name. */
   readonly userPasswords: ReadonlyMap<string, UserPassword>;
   /** What the immutable claim template of the existing StatefulSet requests. */
-  readonly templateStorage:
-    | (Pick<PaxosClusterSpec['storage'], 'size' | 'storageClassName'> & {
-        readonly askedClass?: string | undefined;
-      })
-    | undefined;
+  readonly templateStorage: TemplateStorage | undefined;
+  /** The StatefulSet is about to be replaced, because its claim template is outdated. */
+  readonly replacesStatefulSet?: boolean;
   readonly network: ClusterNetwork;
   /** The image starts without a password although it is not told to: see `controller/open-replicas.ts`. */
   readonly isOpenByDefault?: boolean;

@@ -5,6 +5,10 @@ export const ROLE_LABEL = 'paxoskv.dev/role';
 /** The Services for clients select the value `true`. It is `false` while a quorum cannot reach the pod. */
 export const SERVING_LABEL = 'paxoskv.dev/serving';
 export const SERVING = { [SERVING_LABEL]: 'true' } as const;
+/** On the additional pod that lets the others move to new volumes. */
+export const SPARE_LABEL = 'paxoskv.dev/spare';
+/** Set by the StatefulSet. The value names the ControllerRevision with the pod's template. */
+export const REVISION_LABEL = 'controller-revision-hash';
 /** Set on the generated Secret of a user. The value is the user name. */
 export const USER_LABEL = 'paxoskv.dev/user';
 /** The same on the binding of a user. */

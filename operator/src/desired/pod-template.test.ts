@@ -123,6 +123,7 @@ test('podTemplate() spreads pods over zones and nodes by default', () => {
       'app.kubernetes.io/component': 'replica',
       'paxoskv.dev/cluster': 'demo',
     },
+    matchExpressions: [{ key: 'paxoskv.dev/spare', operator: 'DoesNotExist' }],
   };
   const rest = { maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway', labelSelector };
   assert.deepEqual(podOf().topologySpreadConstraints, [{ topologyKey: 'kubernetes.io/hostname', ...rest }]);

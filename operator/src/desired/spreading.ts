@@ -7,7 +7,7 @@
  */
 import type { V1PodSpec, V1TopologySpreadConstraint } from '@kubernetes/client-node';
 import type { DesiredStateInput } from './desired-state-input.ts';
-import { podSelector } from './labels.ts';
+import { podSelector, SPARE_LABEL } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { shardsSelector } from './shard-labels.ts';
 
@@ -16,9 +16,15 @@ type Pod = Manifest<V1PodSpec>;
 export const HOSTNAME = 'kubernetes.io/hostname';
 export const ZONE = 'topology.kubernetes.io/zone';
 
-export function withSpreading({ metadata, spec }: DesiredStateInput, pod: Pod): Pod {
+export function withSpreading({ metadata, spec, hasGatewaysByDefault }: DesiredStateInput, pod: Pod): Pod {
   if (pod.topologySpreadConstraints !== undefined) return pod;
-  const labelSelector = { matchLabels: podSelector(metadata.name) };
+  const labelSelector = {
+    matchLabels: podSelector(metadata.name),
+    // The spare leaves after a move to new volumes, so its node counts as free.
+    ...(hasGatewaysByDefault !== false && {
+      matchExpressions: [{ key: SPARE_LABEL, operator: 'DoesNotExist' }],
+    }),
+  };
   const given = spec.scheduling.topologySpreadConstraints;
   const topologySpreadConstraints = (given ?? [preference(HOSTNAME)]).map((constraint) => ({
     labelSelector,

@@ -30,10 +30,11 @@ test('statefulSet() deletes volumes by the policies in the spec, on scaling only
 });
 
 test('statefulSet() requests volumes of the size and class in the spec', () => {
-  const storage = { size: '2Gi', storageClassName: 'fast' };
+  const storage = { size: '2Gi', storageClassName: 'fast', volumeAttributesClassName: 'gold' };
   const [claim] = setOf({ storage }).volumeClaimTemplates;
   assert.equal(claim.metadata.name, 'data');
   assert.equal(claim.spec.storageClassName, 'fast');
+  assert.equal(claim.spec.volumeAttributesClassName, 'gold');
   assert.deepEqual(claim.spec.resources, { requests: { storage: '2Gi' } });
   const [plain] = setOf().volumeClaimTemplates;
   assert.ok(!('storageClassName' in plain.spec), "without a class it is the cluster's default");
@@ -41,7 +42,12 @@ test('statefulSet() requests volumes of the size and class in the spec', () => {
 
 test('statefulSet() keeps its claim template when volumes grow', () => {
   const [claim] = specOf(
-    statefulSet(inputExample({ storage: { size: '20Gi' } }, { templateStorage: { size: '10Gi' } })),
+    statefulSet(
+      inputExample(
+        { storage: { size: '20Gi' } },
+        { templateStorage: { size: '10Gi', asked: { size: '10Gi' } } },
+      ),
+    ),
   ).volumeClaimTemplates;
   assert.deepEqual(claim.spec.resources, { requests: { storage: '10Gi' } });
 });

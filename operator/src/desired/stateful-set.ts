@@ -7,30 +7,37 @@ import type {
   V1PersistentVolumeClaimSpec,
   V1StatefulSet,
 } from '@kubernetes/client-node';
+import type { RequestedStorage } from '../resource/spec/storage.ts';
 import { objectLabels, podSelector } from './labels.ts';
 import type { Manifest } from './manifest.ts';
 import { DATA_VOLUME, peerServiceName } from './names.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
-import { podTemplate } from './pod-template.ts';
+import { ifGiven, podTemplate } from './pod-template.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 
 const REVISIONS_KEPT = 5;
 
 /**
- * The StorageClass of the spec when the StatefulSet was created, or an empty string for the default. The
- * claim template does not tell, since an admission policy may have changed it.
+ * What the operator put into the claim template, with an empty string for an absent field. The template does
+ * not tell, since the API server or an admission policy may have changed it.
  */
-export const STORAGE_CLASS_ANNOTATION = 'paxoskv.dev/storage-class';
+export const ASKED_STORAGE_ANNOTATIONS = {
+  size: 'paxoskv.dev/storage-size',
+  storageClassName: 'paxoskv.dev/storage-class',
+  volumeAttributesClassName: 'paxoskv.dev/volume-attributes-class',
+} as const;
 
 export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
   const { metadata, spec } = input;
   // With Delete, the StatefulSet controller writes an owner to each new claim. The claims of a shard get
   // theirs from `controller/sharding/claim-owners.ts`.
-  const retains = input.placingFirstPods === true || spec.shardOf !== undefined;
+  // If it did so while the StatefulSet is replaced, the garbage collector would delete the claim.
+  const retains =
+    input.placingFirstPods === true || input.replacesStatefulSet === true || spec.shardOf !== undefined;
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: ownedMetadata(input, metadata.name, { annotations: askedClass(input) }),
+    metadata: ownedMetadata(input, metadata.name, { annotations: askedStorage(input) }),
     spec: {
       replicas: input.podCount,
       serviceName: peerServiceName(metadata.name),
@@ -49,17 +56,23 @@ export function statefulSet(input: DesiredStateInput): Owned<V1StatefulSet> {
   };
 }
 
-/** A StatefulSet of an earlier release does not get the annotation. */
-function askedClass({ spec, templateStorage }: DesiredStateInput): Record<string, string> {
-  const name =
-    templateStorage === undefined ? (spec.storage.storageClassName ?? '') : templateStorage.askedClass;
-  return name === undefined ? {} : { [STORAGE_CLASS_ANNOTATION]: name };
+function askedStorage({ spec, templateStorage }: DesiredStateInput): Record<string, string> {
+  const {
+    size,
+    storageClassName = '',
+    volumeAttributesClassName = '',
+  } = templateStorage?.asked ?? spec.storage;
+  return {
+    [ASKED_STORAGE_ANNOTATIONS.size]: size,
+    [ASKED_STORAGE_ANNOTATIONS.storageClassName]: storageClassName,
+    [ASKED_STORAGE_ANNOTATIONS.volumeAttributesClassName]: volumeAttributesClassName,
+  };
 }
 
 /**
- * The claim template is immutable, so the operator expands the claims directly. The template must be the same
- * in every release, or the StatefulSet could not be updated after a rollback of the operator. That is why
- * `retained-objects.ts` removes a label from the claims instead of the template.
+ * The claim template is immutable: see `plan/storage/claim-template.ts`. It must be the same in every release,
+ * or the StatefulSet could not be updated after a rollback of the operator. That is why `retained-objects.ts`
+ * removes a label from the claims instead of the template.
  */
 function claimTemplate({
   metadata,
@@ -77,11 +90,13 @@ function claimTemplate({
 export function claimSpec({
   size,
   storageClassName,
-}: NonNullable<DesiredStateInput['templateStorage']>): Manifest<V1PersistentVolumeClaimSpec> {
+  volumeAttributesClassName,
+}: RequestedStorage): Manifest<V1PersistentVolumeClaimSpec> {
   return {
     accessModes: ['ReadWriteOnce'],
     volumeMode: 'Filesystem',
-    ...(storageClassName === undefined ? {} : { storageClassName }),
+    ...ifGiven('storageClassName', storageClassName),
+    ...ifGiven('volumeAttributesClassName', volumeAttributesClassName),
     resources: { requests: { storage: size } },
   };
 }

@@ -11,7 +11,7 @@ export function collectionPath({ apiVersion, plural }: Kind, namespace?: string)
 export function objectPath(
   kind: Kind,
   { namespace, name }: ObjectName,
-  subresource?: 'status' | 'scale' | 'eviction',
+  subresource?: 'status' | 'scale' | 'eviction' | 'resize',
 ): string {
   const path = `${collectionPath(kind, namespace)}/${encodeURIComponent(name)}`;
   return subresource === undefined ? path : `${path}/${subresource}`;

@@ -33,6 +33,11 @@ export const STATEFUL_SET: Kind = {
 };
 export const DEPLOYMENT: Kind = { ...STATEFUL_SET, kind: 'Deployment', plural: 'deployments' };
 export const DAEMON_SET: Kind = { ...STATEFUL_SET, kind: 'DaemonSet', plural: 'daemonsets' };
+export const CONTROLLER_REVISION: Kind = {
+  ...STATEFUL_SET,
+  kind: 'ControllerRevision',
+  plural: 'controllerrevisions',
+};
 export const POD_DISRUPTION_BUDGET: Kind = {
   apiVersion: 'policy/v1',
   kind: 'PodDisruptionBudget',

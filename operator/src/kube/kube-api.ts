@@ -11,6 +11,7 @@ import type { ApiRequest, Transport } from './transport.ts';
 const PAGE_OBJECTS = 500;
 const SERVER_SIDE_APPLY = 'application/apply-patch+yaml';
 const MERGE_PATCH = 'application/merge-patch+json';
+const STRATEGIC_MERGE_PATCH = 'application/strategic-merge-patch+json';
 
 export interface KubeApiOptions {
   readonly transport: Transport;
@@ -198,6 +199,23 @@ export class KubeApi {
     const { uid } = (patch['metadata'] ?? {}) as { readonly uid?: unknown };
     const request: ApiRequest = { method: 'PATCH', path, query, body: patch, contentType: MERGE_PATCH };
     return liveObject<T>(kind, await this.#change(request, uid));
+  }
+
+  /**
+   * Changes the resources of a container while it runs. The kubelet applies them later, or reports why it
+   * cannot.
+   *
+   * @throws {Invalid | Forbidden}
+   * @throws {NotFound} also if Kubernetes is older than 1.33
+   */
+  async resize(pod: ObjectName, container: string, resources: object): Promise<void> {
+    await this.#write({
+      method: 'PATCH',
+      path: objectPath(POD, pod, 'resize'),
+      query: { fieldManager: this.#fieldManager },
+      body: { spec: { containers: [{ name: container, resources }] } },
+      contentType: STRATEGIC_MERGE_PATCH,
+    });
   }
 
   /** With a uid as a precondition, a missing object is a conflict, too. */

@@ -129,7 +129,7 @@ suite('decide() bootstraps a cluster once:', () => {
 
   test('a cluster that is paused, deleted or has an invalid spec stays unchanged', () => {
     for (const change of [
-      { spec: { replicas: 3, paused: true, rolls: true } },
+      { spec: { ...healthy().spec, paused: true } },
       { deleting: true },
       { faults: ['no'] },
     ]) {

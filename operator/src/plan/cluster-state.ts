@@ -8,6 +8,8 @@ import { type KnownCluster, knownCluster } from './steps/bootstrap.ts';
 import { blockedRestore } from './steps/restore.ts';
 import { cutOffPods, excludedPods } from './steps/serving-label.ts';
 import { shardRestoreOf } from './steps/shard-restore-status.ts';
+import type { Storage } from './storage/claims.ts';
+import { leavingOrdinals, storageOf } from './storage/move-volumes.ts';
 import { type ClusterView, viewOf } from './cluster-view.ts';
 
 export interface ClusterState {
@@ -24,6 +26,7 @@ export interface ClusterState {
   readonly cutOff: readonly string[];
   /** The names of the ready pods that must get no clients. */
   readonly excluded: readonly string[];
+  readonly storage: Storage;
   /** The next `status.shardRestore`. */
   readonly shardRestore: ShardRestoreStatus | undefined;
 }
@@ -45,6 +48,7 @@ export function clusterStateOf(observed: Observed): ClusterState {
   const view = viewOf(observed, clusterId);
   const cutOff = cutOffPods(observed, clusterId);
   const quorum = findQuorum(observed, clusterId, view);
+  const storage = storageOf(observed, view);
   return {
     observed,
     cluster,
@@ -53,7 +57,8 @@ export function clusterStateOf(observed: Observed): ClusterState {
     view,
     quorum,
     cutOff,
-    excluded: excludedPods(observed, view, cutOff),
+    excluded: excludedPods(observed, view, cutOff, leavingOrdinals(observed, view, storage)),
+    storage,
     shardRestore: shardRestoreOf(observed, quorum),
   };
 }

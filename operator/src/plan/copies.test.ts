@@ -28,7 +28,7 @@ const summaryOf = (observed: Observed) => withHealth(decide(observed).status, ob
 
 test('the replicas of a copy are held, also while it is paused, and its status says what to do', () => {
   for (const paused of [false, true]) {
-    const { orders, status, actions } = decide(restored({ spec: { replicas: 3, paused, rolls: true } }));
+    const { orders, status, actions } = decide(restored({ spec: { ...healthy().spec, paused } }));
     assert.partialDeepStrictEqual(orders.recovery, { fromCluster: CLUSTER, seedPod: '' });
     assert.deepEqual([status.copyOf, actions], ['shop', []]);
   }

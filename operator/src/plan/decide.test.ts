@@ -25,7 +25,7 @@ import { mayRemove, viewOf } from './cluster-view.ts';
 const OLD = { revision: 'old' };
 const CANDIDATE = { role: 'candidate', leader: undefined } as const;
 const orders = { removedReplicas: [NEW_REPLICA_ID], retiredClusters: [], recovery: undefined };
-const pausedSpec = { replicas: 3, paused: true, rolls: true };
+const pausedSpec = { ...healthy().spec, paused: true };
 const settled = (observed: Observed): Observed => ({ ...observed, status: decide(observed).status });
 const silent = answering(healthy(), { 0: undefined, 1: undefined, 2: undefined });
 const reasons = (observed: Observed): string[] => decide(observed).events.map(({ reason }) => reason);

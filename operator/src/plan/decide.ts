@@ -3,6 +3,7 @@
  * one rule, and the next reconcile observes its effect. Labels, annotations and startup orders are safe to
  * update at any time, so they are updated in every reconcile.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { conditionsOf } from './conditions/conditions.ts';
 import { copyOrder } from './copies.ts';
 import { type Action, type Decision, isIntent, type Step } from './decision.ts';
@@ -15,7 +16,6 @@ import { withShards } from './sharding/decide-shards.ts';
 import { requestActions } from './standby/requests.ts';
 import { statusOf } from './status.ts';
 import { proposeBootstrap } from './steps/bootstrap.ts';
-import { correctStorage } from './steps/correct-storage.ts';
 import { detachCopy } from './steps/detach-copy.ts';
 import { finishUpgrade } from './steps/finish-upgrade.ts';
 import { replaceLostVolume } from './steps/replace-lost-volume.ts';
@@ -25,6 +25,7 @@ import { refuseOldImage } from './steps/old-image.ts';
 import { ordersOf, runningPods, setAside, volumeClaims } from './steps/orders.ts';
 import { podCountOf } from './steps/pod-count.ts';
 import { recover } from './steps/recovery.ts';
+import { resizePods } from './steps/resize-pods.ts';
 import { restore } from './steps/restore.ts';
 import { roll } from './steps/rolling-update.ts';
 import { removeTopMember } from './steps/scale-down.ts';
@@ -33,6 +34,10 @@ import { labelServing, servingPods } from './steps/serving-label.ts';
 import { finishedRestorePod, restoreShard, stopsReplicas } from './steps/shard-restore.ts';
 import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes, completeAnnotations } from './steps/annotate-volumes.ts';
+import { updateClaimTemplate } from './storage/claim-template.ts';
+import { changeClaims } from './storage/claims.ts';
+import { labelSpare, moveVolumes, withSpare } from './storage/move-volumes.ts';
+import { postponeShrinking } from './storage/wanted-storage.ts';
 import { explainHold, isLeftAlone } from './upgrade-hold.ts';
 import type { ClusterView } from './cluster-view.ts';
 
@@ -47,7 +52,7 @@ const WAITING_MS = 2_000;
 const RESTING_MS = 4_000;
 
 export function decide(observed: Observed): Decision {
-  return withShards(decideForReplicas(observed), observed);
+  return withShards(decideForReplicas(withSpare(observed)), observed);
 }
 
 function decideForReplicas(observed: Observed): Decision {
@@ -64,11 +69,12 @@ function decideForReplicas(observed: Observed): Decision {
         ...requestActions(state, status.standby),
         ...finishedRestorePod(observed),
         ...completeAnnotations(state),
+        ...changeClaims(observed, state.storage),
       ];
   const actions = takesNoStep ? requested : actionsOf(state, plan, requested);
   const isRestoring =
     state.copy === undefined && (stopsReplicas(observed) || restore(observed, state.clusterId) !== undefined);
-  const podCount = isRestoring ? 0 : podCountOf(observed, state.clusterId, state.view);
+  const podCount = isRestoring ? 0 : podCountOf(state);
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);
   const serving = servingPods(observed, state.excluded);
   return {
@@ -124,7 +130,7 @@ interface Proposals {
 const NO_PROPOSALS: Proposals = { others: [] };
 
 function proposalsOf(state: ClusterState): Proposals {
-  const { observed, cluster, view, copy } = state;
+  const { observed, cluster, view, copy, storage } = state;
   if (copy !== undefined) {
     const isDetaching = observed.status.recovery?.done === false;
     return {
@@ -134,15 +140,20 @@ function proposalsOf(state: ClusterState): Proposals {
   }
   if (cluster.kind === 'conflict') return NO_PROPOSALS;
   if (cluster.kind === 'none') {
-    const founding = correctStorage(observed) ?? restore(observed, undefined) ?? proposeBootstrap(observed);
+    const founding =
+      updateClaimTemplate(observed, storage) ?? restore(observed, undefined) ?? proposeBootstrap(observed);
     return { others: [founding, ...updatesOf(state)] };
   }
+  const resizing = resizePods(observed);
   return {
     recovery: recover(observed, state.quorum),
     others: [
-      ...(view === undefined ? [] : changesOf(observed, view)),
-      correctStorage(observed),
-      ...updatesOf(state),
+      resizing,
+      // This comes before the changes of members, which may create claims.
+      updateClaimTemplate(observed, storage),
+      ...(view === undefined ? [] : changesOf(state, view)),
+      ...(resizing === undefined ? updatesOf(state) : []),
+      postponeShrinking(storage),
       refuseOldImage(observed),
       finishUpgrade(observed, view),
       // Last, since a snapshot that keeps failing must not hold up other steps.
@@ -152,10 +163,11 @@ function proposalsOf(state: ClusterState): Proposals {
 }
 
 /** Changes the members one at a time: the previous members are needed until a change is complete. */
-function changesOf(observed: Observed, view: ClusterView): (Step | undefined)[] {
+function changesOf({ observed, storage }: ClusterState, view: ClusterView): (Step | undefined)[] {
   if (!view.settled) return [CHANGE_IN_PROGRESS];
   return [
     replaceMember(observed, view),
+    moveVolumes(observed, view, storage),
     setAside(observed, view),
     replaceLostVolume(observed, view),
     removeTopMember(observed, view),
@@ -182,7 +194,7 @@ function actionsOf(
   const actions = step?.actions ?? [];
   // The status must hold the intent before the operator acts on it.
   if (actions.some(isIntent)) return [...actions];
-  const routing = labelServing(observed, excluded);
+  const routing = [...labelServing(observed, excluded), ...labelSpare(observed)];
   if (view === undefined) return [...routing, ...requested, ...actions];
   return [
     ...routing,
@@ -194,11 +206,13 @@ function actionsOf(
 }
 
 function pauseAfter(
-  { observed, view, excluded }: ClusterState,
+  { observed, view, excluded, storage }: ClusterState,
   actions: readonly Action[],
   { step, waiting }: Plan,
 ): number {
   if (actions.length > 0 || observed.status.standby?.switchover?.phase === 'Running') return BUSY_MS;
+  // The next step waits for this status.
+  if (!observed.deleting && !isDeepStrictEqual(observed.status.storage, storage.status)) return BUSY_MS;
   // If the node of a silent pod has died, a quorum is about to report it.
   const isSilent = servingPods(observed, excluded).some(({ name }) => !observed.reports.has(name));
   if (view !== undefined && isSilent) return BUSY_MS;

@@ -15,6 +15,7 @@ import type {
   RecoveryIntent,
   RefusedRecovery,
   ReplacementIntent,
+  Resources,
 } from './observed.ts';
 import type { ShardOrigin } from '../resource/spec/shards.ts';
 
@@ -92,6 +93,14 @@ export type Action =
       /** Does not wait for the kubelet. This is safe only if no other pod will get the volume. */
       readonly forces?: boolean;
     }
+  /** Changes the resources of a replica while it runs. */
+  | { readonly kind: 'resizePod'; readonly pod: ObjectIdentity; readonly resources: Resources }
+  | {
+      readonly kind: 'changeClaim';
+      readonly claim: ObjectIdentity;
+      readonly field: 'size' | 'volumeAttributesClassName';
+      readonly value: string;
+    }
   | { readonly kind: 'setReclaimPolicy'; readonly volume: ReclaimableVolume }
   | { readonly kind: 'deleteClaim'; readonly claim: ObjectIdentity }
   /** Leaves its pods and claims. The next reconcile creates it again. */
@@ -103,6 +112,8 @@ export type Action =
       readonly pod: ObjectIdentity | undefined;
     }
   | { readonly kind: 'labelServing'; readonly pod: ObjectIdentity; readonly serves: boolean }
+  | { readonly kind: 'labelSpare'; readonly pod: ObjectIdentity; readonly isSpare: boolean }
+  | { readonly kind: 'labelRevision'; readonly pod: ObjectIdentity; readonly revision: string }
   | { readonly kind: 'labelLeader'; readonly pod: ObjectIdentity; readonly leads: boolean };
 
 export type DeletionReason =
@@ -187,5 +198,5 @@ export function needsUncachedRead(action: Action): boolean {
 }
 
 export function changesOnlyMetadata({ kind }: Action): boolean {
-  return kind === 'annotateVolume' || kind === 'labelLeader' || kind === 'labelServing';
+  return ['annotateVolume', 'labelLeader', 'labelServing', 'labelSpare'].includes(kind);
 }

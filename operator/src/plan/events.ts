@@ -11,6 +11,7 @@ import { standbyEvents } from './standby/standby-status.ts';
 import { LIMIT_BELOW_DATA } from './steps/memory-limit.ts';
 import { restoreEvents } from './steps/restore.ts';
 import { shardRestoreEvents } from './steps/shard-restore-status.ts';
+import { expansionEvents } from './storage/wanted-storage.ts';
 
 export function eventsOf(observed: Observed, { step, waiting }: Plan, next: RecordedStatus): PlannedEvent[] {
   const events = [
@@ -19,6 +20,7 @@ export function eventsOf(observed: Observed, { step, waiting }: Plan, next: Reco
     ...standbyEvents(observed.status.standby, next.standby),
     ...backupEvents(observed.status, next),
     ...podFailureEvents(observed, next),
+    ...expansionEvents(observed, next),
   ];
   // A step that is refused or stuck gets one event, not one for each reconcile.
   const reported = new Set(observed.status.conditions.map(({ message }) => withoutOtherShards(message)));

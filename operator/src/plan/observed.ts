@@ -2,6 +2,7 @@
  * The observed state as plain values: objects of the API server, and the status that each replica has just
  * reported. A replica without a report did not answer the operator. It may still serve clients.
  */
+import { isDeepStrictEqual } from 'node:util';
 import type { Loading } from '../../../node/lib/admin-api/loading.ts';
 import type { LogReaderStatus } from '../../../node/lib/admin-api/log-readers.ts';
 import type { Capacity } from '../../../node/lib/admin-api/capacity.ts';
@@ -11,10 +12,12 @@ import type { ArchiveStatus } from '../../../node/lib/admin-api/archive-status.t
 import type { ReplicationStatus } from '../../../node/lib/admin-api/replication.ts';
 import type { UpgradeProgress } from '../../../node/lib/admin-api/upgrade-progress.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
+import type { RequestedStorage, TemplateStorage } from '../resource/spec/storage.ts';
 import type { GatewayStatus } from '../resource/status/gateway.ts';
 import type { ReplacementStatus, SpreadAttempt } from '../resource/status/replacement.ts';
 import type { SettingsStatus } from '../resource/status/settings.ts';
 import type { StandbyStatus } from '../resource/status/standby.ts';
+import type { StorageStatus } from '../resource/status/storage.ts';
 import type { TlsStatus } from '../resource/status/tls.ts';
 import type { UserStatus } from '../resource/status/users.ts';
 import type { Condition as ResourceCondition, ConditionType } from '../resource/status/conditions.ts';
@@ -43,7 +46,9 @@ export interface PlannedSpec {
   readonly asksForMonitor?: boolean;
   readonly isSharded?: boolean;
   readonly replacement?: PaxosClusterSpec['replacement'];
-  readonly storageClassName?: string | undefined;
+  readonly storage: Omit<PaxosClusterSpec['storage'], 'retentionPolicy'>;
+  /** The size to which the volumes of a split's source have grown. Its target starts with that size. */
+  readonly inheritedSize?: string | undefined;
   /** The fields that a copy has from its original: see `resource/copied-spec.ts`. */
   readonly ignoredFields?: readonly string[];
   /** The image of the pod template. */
@@ -112,6 +117,32 @@ export interface ObservedPod extends ObjectIdentity {
   readonly labelledLeader: boolean;
   /** The label that all Services for clients select. */
   readonly labelledServing: boolean;
+  /** The label by which the scheduler ignores it when it places the other pods. */
+  readonly labelledSpare?: boolean;
+  /** Present while its replica runs. */
+  readonly resources?: PodResources;
+}
+
+export type Resources = PaxosClusterSpec['resources'];
+
+/** The resources of a replica's container. */
+export interface PodResources {
+  /** In the spec of the pod. */
+  readonly asked: Resources;
+  /** The memory limit in effect, in bytes, or Infinity without one. */
+  readonly limit: number;
+  /** The limit with which the pod was created. */
+  readonly initialLimit: number;
+  /** Why the kubelet does not apply `asked`. */
+  readonly obstacle?: string | undefined;
+}
+
+/** A change of a pod or a claim that the API server has recently refused. */
+export interface RefusedChange {
+  readonly uid: string;
+  readonly field: 'resources' | 'size' | 'volumeAttributesClassName';
+  readonly value: unknown;
+  readonly message: string;
 }
 
 export interface ArchiverReport extends ArchiveStatus {
@@ -224,22 +255,8 @@ export interface RestorePod extends ObjectIdentity {
   readonly failure?: string | undefined;
 }
 
-export interface RequestedStorage {
-  readonly size: string;
-  /** Absent for the default class. */
-  readonly storageClassName?: string;
-}
-
-export interface TemplateStorage extends RequestedStorage {
-  /**
-   * The class of the spec when the StatefulSet was created, or an empty string for the default. Undefined if
-   * an earlier release has created it.
-   */
-  readonly askedClass?: string | undefined;
-}
-
 /** A claim that was never bound to a volume. */
-export interface PendingClaim extends RequestedStorage {
+export interface PendingClaim {
   readonly createdMs: number;
   /** It was generated from the spec, and names no existing volume or snapshot. */
   readonly replaceable: boolean;
@@ -259,15 +276,13 @@ export interface ObservedVolume extends ObjectIdentity {
   /** The node for which its volume is or was provisioned. */
   readonly selectedNode?: string;
   readonly pending?: PendingClaim | undefined;
-  /** Undefined if it has the requested size. */
-  readonly tooSmall:
-    | {
-        /** The claim requests the size already, and the storage is being enlarged. */
-        readonly grows: boolean;
-        /** The text that follows the claim's name in a message, such as `has 10Gi of 20Gi`. */
-        readonly message: string;
-      }
-    | undefined;
+  readonly requested: RequestedStorage;
+  /** The size of its volume, once it is bound. */
+  readonly capacity?: string | undefined;
+  /** Why the storage will never provide the requested size. */
+  readonly infeasibility?: string | undefined;
+  /** The state of an unfinished change of its VolumeAttributesClass, such as `InProgress` or `Infeasible`. */
+  readonly modification?: string | undefined;
   /** Annotated when its replica joined the cluster. */
   readonly clusterId: string | undefined;
   readonly replicaId: string | undefined;
@@ -313,6 +328,10 @@ export interface ObservedStatefulSet extends ObjectIdentity {
    * to date.
    */
   readonly current: boolean;
+  /** The resources of the replica in its pod template. */
+  readonly resources?: Resources;
+  /** Older revisions whose pods need nothing but these resources to be up to date. */
+  readonly resizableRevisions?: readonly string[];
   /** Its claim template, which cannot change after the StatefulSet is created. */
   readonly claimTemplate?: (TemplateStorage & { readonly createdMs: number }) | undefined;
 }
@@ -502,6 +521,7 @@ export interface RecordedStatus {
   /** The data quota in effect, as a quantity. Absent without one. */
   readonly dataQuota?: string;
   readonly usage?: RecordedUsage;
+  readonly storage?: StorageStatus;
   /** Absent without any. */
   readonly podFailures?: readonly PodFailure[];
   readonly conditions: readonly RecordedCondition[];
@@ -585,6 +605,7 @@ export interface Observed {
   readonly podRejection?: string | undefined;
   readonly restorePod?: RestorePod | undefined;
   readonly volumes: readonly ObservedVolume[];
+  readonly refusedChanges?: readonly RefusedChange[];
   /** The reports of the replicas that responded, keyed by pod name. */
   readonly reports: ReadonlyMap<string, ReplicaReport>;
   /** The releases of the replicas that are too old for a report, keyed by pod name. */
@@ -659,6 +680,14 @@ export function hasData({ resource, volumes }: ObservedShard): boolean {
     resource?.status.clusterId !== undefined ||
     volumes.some(({ clusterId, deleting }) => clusterId !== undefined && !deleting)
   );
+}
+
+/** The message with which the API server has recently refused this change. */
+export function refusalOfChange(
+  { refusedChanges = [] }: Pick<Observed, 'refusedChanges'>,
+  change: Omit<RefusedChange, 'message'>,
+): string | undefined {
+  return refusedChanges.find(({ message: _, ...each }) => isDeepStrictEqual(each, change))?.message;
 }
 
 /** Whether every pod has the template of the current spec. */

@@ -46,7 +46,8 @@ export function hasContainerTrouble({ running, waitingReason = 'Pending' }: Obse
 /** Undefined if the pod is ready, is still starting, or is about to go. */
 function troubleOf(pod: ObservedPod, observed: Observed): Summary | undefined {
   const { name, waitingReason, waitingMessage } = pod;
-  const isLeaving = pod.deleting || (pod.exitCode === EXIT_REMOVED && pod.ordinal >= observed.spec.replicas);
+  const mayBeRemoved = pod.ordinal >= observed.spec.replicas || observed.status.storage?.moving === true;
+  const isLeaving = pod.deleting || (pod.exitCode === EXIT_REMOVED && mayBeRemoved);
   if (pod.ready || isLeaving) return undefined;
   const failure = failureOf(pod);
   const isFailureCurrent =

@@ -152,8 +152,7 @@ suite('conditions', () => {
       [undefined, 'False VolumeMissing'],
       [{ deleting: true }, 'False VolumeDeleting'],
       [{ bound: false }, 'False VolumePending'],
-      [{ tooSmall: { grows: true, message: 'has 1Gi of 2Gi' } }, 'False VolumeResizing'],
-      [{ tooSmall: { grows: false, message: 'requests 1Gi' } }, 'False VolumeTooSmall'],
+      [{ capacity: '5Gi' }, 'False VolumeResizing'],
       [{}, 'True AllVolumesBound'],
     ];
     for (const [changes, wanted] of cases) {

@@ -34,7 +34,7 @@ const LAG_REPORTED_MIN = 1_024;
 const MIB = 1024 * 1024;
 
 export function statusOf(state: ClusterState, plan: Plan, conditions: readonly Condition[]): RecordedStatus {
-  const { observed, view, clusterId, cutOff, shardRestore } = state;
+  const { observed, view, clusterId, cutOff, shardRestore, storage } = state;
   const { statefulSet, pods, status, generation } = observed;
   if (observed.deleting) return status;
   const updated = pods.filter(
@@ -69,6 +69,7 @@ export function statusOf(state: ClusterState, plan: Plan, conditions: readonly C
     updatedReplicas: updated.length,
     ...(dataQuota === undefined ? {} : { dataQuota }),
     ...(usage === undefined ? {} : { usage }),
+    storage: storage.status,
     ...(podFailures.length === 0 ? {} : { podFailures }),
     ...(status.settings === undefined ? {} : { settings: status.settings }),
     ...(status.users === undefined ? {} : { users: status.users }),

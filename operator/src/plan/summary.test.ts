@@ -52,9 +52,8 @@ const unstarted = (pod: Partial<ObservedPod>, bound = true): Observed => ({
       clusterId: undefined,
       replicaId: undefined,
       bound,
-      pending: bound
-        ? undefined
-        : { size: '1Gi', storageClassName: 'standrd', createdMs: 0, replaceable: true },
+      ...(!bound && { requested: { size: '1Gi', storageClassName: 'standrd' }, capacity: undefined }),
+      pending: bound ? undefined : { createdMs: 0, replaceable: true },
     }),
   ],
 });
@@ -212,7 +211,7 @@ const cases: [string, Observed, string, RegExp?][] = [
   ],
   [
     'a paused cluster lacks a voter',
-    { ...withoutThird({ ready: false }), spec: { replicas: 3, paused: true, rolls: true } },
+    { ...withoutThird({ ready: false }), spec: { ...healthy().spec, paused: true } },
     'VoterMissing,Paused',
   ],
   ['a removed replica has ended', scalingDown, 'MemberLeaving'],

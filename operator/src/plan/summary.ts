@@ -13,6 +13,7 @@ import { isHibernationReason } from './hibernation.ts';
 import type { Observed, Summary } from './observed.ts';
 import { failureSummary, OOM_KILLED, podTrouble, recentFailures, unstartedPod } from './pod-trouble.ts';
 import { LIMIT_BELOW_DATA } from './steps/memory-limit.ts';
+import { SIZE_BELOW_DATA } from './storage/wanted-storage.ts';
 
 /** Reasons of `Degraded` that do not explain a fault. */
 const NOT_CAUSES = new Set([
@@ -22,6 +23,7 @@ const NOT_CAUSES = new Set([
   'NoLeader',
   'RecoveryRefused',
   LIMIT_BELOW_DATA,
+  SIZE_BELOW_DATA,
 ]);
 /** Reasons of `Available` that say only that the operator sees no cluster. A known fault replaces them. */
 const VAGUE = new Set(['NoAnswer', 'NotFounded']);

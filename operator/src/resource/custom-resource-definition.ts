@@ -5,7 +5,6 @@ import { section } from './schema/description.ts';
 import { type Schema, structuralSchema, validation } from './schema/structural-schema.ts';
 import { SHARDED_RESOURCE_RULES } from './spec/shards.ts';
 import { SPEC } from './spec/spec.ts';
-import { STORAGE_CLASS_TRANSITION } from './spec/storage.ts';
 import { STATUS } from './status/status.ts';
 
 /**
@@ -96,8 +95,8 @@ function version(): Schema {
           spec: structuralSchemaOfSpec(),
           status: { ...structuralSchema(STATUS), default: UNOBSERVED_STATUS },
         },
-        'x-kubernetes-validations': [...NAME_RULES, STORAGE_CLASS_TRANSITION, ...SHARDED_RESOURCE_RULES].map(
-          (rule) => validation(rule),
+        'x-kubernetes-validations': [...NAME_RULES, ...SHARDED_RESOURCE_RULES].map((rule) =>
+          validation(rule),
         ),
       },
     },

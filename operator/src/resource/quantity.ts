@@ -51,6 +51,11 @@ export function wholeUnits(text: string): bigint {
   return dividedUp(thousandths, 1_000n);
 }
 
+/** The text must be a valid quantity. */
+export function bytesOf(text: string): number {
+  return Number(wholeUnits(text));
+}
+
 /** For people: `36Mi`, `1.5Gi`. */
 export function roundedQuantity(bytes: number): string {
   const [suffix, power] = [...BINARY].findLast(([, each]) => bytes >= 2 ** Number(each)) ?? ['', 0n];

@@ -2,13 +2,14 @@
 import { readdirSync, renameSync } from 'node:fs';
 import path from 'node:path';
 import { LogThrottle } from '../../../lib/logging/log-throttle.ts';
+import { quotaOfVolume } from '../../../lib/volume-quota.ts';
 import { ColdTier } from '../../kv/heap/cold/cold-tier.ts';
 import { DiskSpace } from '../../observe/disk-space.ts';
 import type { Volume } from '../../replica/members/memory-updates.ts';
 import { DiskRuns, type RunListener } from '../../storage/cold/disk-runs.ts';
 import { damagedRunName, lastRunSerial, runName } from '../../storage/cold/run-name.ts';
 import { isMissing } from '../../storage/failures.ts';
-import { inspectDisk, isOwnVolume, quotaOfDisk, quotaOfVolume } from '../../storage/cold/volume-quota.ts';
+import { inspectDisk, isOwnVolume, quotaOfDisk } from '../../storage/cold/volume-quota.ts';
 import { EXIT_TRY_AGAIN } from '../exit-codes.ts';
 import type { Setup } from '../setup/setup.ts';
 

@@ -1,18 +1,10 @@
 /** Decides how much data the disk of a replica can hold. */
 import { existsSync, readdirSync, readFileSync, realpathSync, statfsSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { quotaOfVolume } from '../../../lib/volume-quota.ts';
 
 const MIB = 1024 * 1024;
 
-/**
- * Data in memory needs two snapshots and a log as long as one. Cold data needs its runs with their gaps, a
- * portable snapshot for a peer, and the log that this peer needs afterwards.
- */
-const VOLUME_TO_DATA = 3;
-/** The log takes this much more, however small the data is. */
-const LOG_BYTES = 512 * MIB;
-/** Some network file systems report exabytes, which no hello can state. */
-const VOLUME_BYTES_MAX = 2 ** 48;
 /** On a shared disk, three replicas at their quota take less than a third of the space that was left. */
 const SHARED_SHARE = 1 / 32;
 const SHARED_BYTES_MAX = 2048 * MIB;
@@ -26,13 +18,6 @@ export interface Disk {
   readonly usableBytes: number;
   /** Whether the directory lies in a mount of a whole file system other than the root. */
   readonly isVolume: boolean;
-}
-
-export function quotaOfVolume(volumeBytes: number): number {
-  return (
-    Math.max(0, Math.floor((Math.min(volumeBytes, VOLUME_BYTES_MAX) - LOG_BYTES) / VOLUME_TO_DATA / MIB)) *
-    MIB
-  );
 }
 
 export function isOwnVolume({ totalBytes, usableBytes, isVolume }: Disk): boolean {

@@ -73,7 +73,7 @@ export class LiveShards {
         shard,
         name,
         endpoints: adminEndpoints({ metadata: { ...metadata, name }, spec }).split(','),
-        volumes: readPodsAndVolumes(name, { pods: [], claims }, spec.storage.size).volumes,
+        volumes: readPodsAndVolumes(name, { pods: [], claims }).volumes,
         isLeaving: false,
         certificateFault: isCovered ? undefined : `the cluster's certificate is not valid for ${host}`,
         ...(live && (await this.#observeShard(shard, live))),

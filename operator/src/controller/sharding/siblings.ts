@@ -22,6 +22,15 @@ export function shardsStatusFor(cached: CachedObjects, cluster: PaxosCluster): S
   return ((root?.['status'] ?? {}) as PaxosClusterStatus).shards;
 }
 
+/** The size of the volumes of the shard from which this one is being split. */
+export function sourceVolumeSize(cached: CachedObjects, cluster: PaxosCluster): string | undefined {
+  const { split } = cluster.spec.shardOf ?? {};
+  if (split === undefined) return undefined;
+  const name = shardName(rootName(cluster), split.source);
+  const source = cached.find(PAXOS_CLUSTER, { namespace: cluster.metadata.namespace, name });
+  return ((source?.['status'] ?? {}) as PaxosClusterStatus).storage?.size;
+}
+
 /** Whether the shard must leave its serving pods alone, because another one updates or a split runs. */
 export function awaitsTurn(cached: CachedObjects, cluster: PaxosCluster): boolean {
   if (!isSharded(cluster)) return false;

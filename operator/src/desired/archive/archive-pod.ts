@@ -130,12 +130,17 @@ export function besideArchiver(claim: string): Manifest<V1Affinity> {
   };
 }
 
-/** The value of `--endpoints` for the cluster's own replicas. */
+/**
+ * The value of `--endpoints` for the cluster's own replicas. While a single replica moves to a new volume,
+ * only the spare may respond.
+ */
 export function adminEndpoints({
   metadata: { name, namespace },
   spec,
-}: Pick<DesiredStateInput, 'metadata' | 'spec'>): string {
+  podCount = 0,
+}: Pick<DesiredStateInput, 'metadata' | 'spec'> & { readonly podCount?: number }): string {
+  const length = Math.max(spec.replicas, Math.min(podCount, 2));
   const endpointOf = (ordinal: number): string =>
     `${podHost(podName(name, ordinal), name, namespace)}:${PORTS.admin}`;
-  return Array.from({ length: spec.replicas }, (_, ordinal) => endpointOf(ordinal)).join(',');
+  return Array.from({ length }, (_, ordinal) => endpointOf(ordinal)).join(',');
 }

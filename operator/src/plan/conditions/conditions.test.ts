@@ -29,7 +29,7 @@ const halted = {
   applied: 6,
   halt: { slot: 7, position: 2, command: 'EVAL', error: 'TypeError' },
 };
-const pausedSpec = { replicas: 3, paused: true, rolls: true };
+const pausedSpec = { ...healthy().spec, paused: true };
 const silent = answering(healthy(), { 0: undefined, 1: undefined, 2: undefined });
 const conflict = answering(healthy(3, { status: NO_STATUS }), { 2: { cluster: OTHER_CLUSTER } });
 const learner = memberExample(2, { voter: false, lagSlots: 900 });
@@ -202,7 +202,7 @@ const cases: [string, Observed, ConditionType, string, RegExp?][] = [
   ],
   [
     'there is a surplus member',
-    { ...healthy(4), spec: { replicas: 3, paused: false, rolls: true } },
+    { ...healthy(4), spec: { ...healthy().spec, paused: false } },
     'MembersReady',
     'False MemberLeaving',
   ],

@@ -8,6 +8,7 @@ import { memberName, reportsOf } from '../cluster-view.ts';
 import { unreachableAdvice } from '../replacement/unreachable.ts';
 import { LIMIT_BELOW_DATA } from '../steps/memory-limit.ts';
 import { retiredClusters } from '../steps/orders.ts';
+import { SIZE_BELOW_DATA } from '../storage/wanted-storage.ts';
 
 /** Whether a voter is missing or a person must act. */
 export function degradation(
@@ -16,9 +17,10 @@ export function degradation(
   quorum: Condition,
 ): Condition {
   const type = 'Degraded';
-  // A postponed memory limit does no harm, and must not hide a fault.
-  const held = waiting.find(({ reason }) => reason === LIMIT_BELOW_DATA);
-  const stuck = [step, ...waiting].find((each) => each?.needsPerson === true && each !== held);
+  // A postponed reduction does no harm, and must not hide a fault.
+  const postponed = waiting.filter(({ reason }) => reason === LIMIT_BELOW_DATA || reason === SIZE_BELOW_DATA);
+  const [held] = postponed;
+  const stuck = [step, ...waiting].find((each) => each?.needsPerson === true && !postponed.includes(each));
   if (stuck !== undefined) return { type, status: 'True', reason: stuck.reason, message: stuck.message };
   if (cluster.kind === 'conflict') {
     const message = `the pods and volumes belong to different clusters: ${cluster.clusterIds.join(', ')}. Remove those that do not belong to this PaxosCluster`;

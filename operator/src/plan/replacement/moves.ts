@@ -16,6 +16,8 @@ export function crowdToReduce(observed: Observed, view: ClusterView): Crowd | un
   const crowd = crowdOf(observed, view);
   const spread = observed.status.conditions.find(({ type }) => type === 'MembersSpread');
   if (crowd === undefined || spread?.status !== 'False') return undefined;
+  // The spare of a move to new volumes may cause a crowd, which ends when it leaves.
+  if (observed.status.storage?.moving === true) return undefined;
   if (!hasLasted(spread.sinceMs, observed) || !isAtRest(observed, view)) return undefined;
   if (!isPlacementKnown(observed, view) || hasFailedMove(crowd.scope, observed, view)) return undefined;
   const occupied = observed.pods.map(({ node }) => domainOf(crowd.scope, node, observed));

@@ -2,25 +2,24 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import {
   answering,
-  CLUSTER,
   healthy,
   memberExample,
   withMembers,
   withReplicas,
-  viewExample,
   notBootstrapped,
 } from '../../../testing/observed-example.ts';
+import { clusterStateOf } from '../cluster-state.ts';
 import { podCountOf } from './pod-count.ts';
 
 const counted = (changeUnderWay: boolean | undefined): number => {
   const left = withMembers(withReplicas(1, { ...healthy(), volumes: [] }), [memberExample(0)]);
   const observed = answering(left, { 0: { changeUnderWay } });
-  return podCountOf(observed, CLUSTER, viewExample(observed));
+  return podCountOf(clusterStateOf(observed));
 };
 suite('podCountOf()', () => {
   test('keeps the pods of members without annotated volumes', () => {
     const grown = withReplicas(1, { ...healthy(), volumes: [] });
-    assert.equal(podCountOf(grown, CLUSTER, viewExample(grown)), 3);
+    assert.equal(podCountOf(clusterStateOf(grown)), 3);
   });
 
   test('removes no pod during a change of members', () => {
@@ -31,8 +30,8 @@ suite('podCountOf()', () => {
     const members = [0, 1, 2, 3, 4].map((ordinal) => memberExample(ordinal));
     const alone = { ...withReplicas(3, healthy(3)), statefulSet: undefined, volumes: [] };
     const observed = answering(withMembers(alone, members), { 0: undefined, 1: undefined });
-    assert.equal(podCountOf(observed, CLUSTER, undefined), 5);
-    assert.equal(podCountOf(observed, undefined, undefined), 3);
+    assert.equal(podCountOf(clusterStateOf(observed)), 5);
+    assert.equal(podCountOf({ ...clusterStateOf(observed), clusterId: undefined }), 3);
   });
 
   test('ignores members that unjoined replicas report', () => {
@@ -42,6 +41,6 @@ suite('podCountOf()', () => {
         0: { members: [memberExample(6)] },
       },
     );
-    assert.equal(podCountOf(confused, undefined, undefined), 3);
+    assert.equal(podCountOf(clusterStateOf(confused)), 3);
   });
 });

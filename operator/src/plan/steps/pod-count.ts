@@ -4,13 +4,11 @@
  */
 import { shouldHibernate } from '../hibernation.ts';
 import { type Observed, ordinalOf } from '../observed.ts';
-import { type ClusterView, reportsOf } from '../cluster-view.ts';
+import type { ClusterState } from '../cluster-state.ts';
+import { reportsOf } from '../cluster-view.ts';
+import { isTemplateOutdated } from '../storage/claim-template.ts';
 
-export function podCountOf(
-  observed: Observed,
-  clusterId: string | undefined,
-  view: ClusterView | undefined,
-): number {
+export function podCountOf({ observed, clusterId, view, storage }: ClusterState): number {
   if (shouldHibernate(observed)) return 0;
   // Until the cluster is known, any volume may hold it, so each volume's replica must start and report. A
   // cluster can also be hibernated before its volumes are annotated.
@@ -24,8 +22,18 @@ export function podCountOf(
   const memberOrdinals =
     view === undefined ? reportedOrdinals(observed, clusterId) : view.members.map(({ ordinal }) => ordinal);
   const members = memberOrdinals.map((ordinal) => (ordinal ?? -1) + 1);
-  const current = view === undefined || !view.settled ? (observed.statefulSet?.replicas ?? 0) : 0;
-  return Math.max(observed.spec.replicas, current, ...volumes, ...members);
+  // The pods outlive a StatefulSet that the operator replaces.
+  const present = observed.statefulSet?.replicas ?? countOf(observed.pods);
+  const current = view === undefined || !view.settled ? present : 0;
+  // An outdated template must create no further claims.
+  const wanted = isTemplateOutdated(observed.statefulSet?.claimTemplate, storage.claim)
+    ? Math.min(observed.spec.replicas, Math.max(present, countOf(observed.volumes)))
+    : observed.spec.replicas;
+  return Math.max(wanted, current, ...volumes, ...members);
+}
+
+function countOf(objects: readonly { readonly ordinal: number }[]): number {
+  return Math.max(0, ...objects.map(({ ordinal }) => ordinal + 1));
 }
 
 /** Without a leader, a reported member may be needed for a quorum although it has no pod at present. */

@@ -8,6 +8,7 @@ import type { Observed, ObservedPod } from '../observed.ts';
 import type { QuorumFinding } from '../quorum.ts';
 import { type ClusterView, type Member, mayRestart, memberName } from '../cluster-view.ts';
 import { isUnjoined } from './bootstrap.ts';
+import { resizeObstacle } from './resize-pods.ts';
 import { TRANSFERS_MAX } from './scale-down.ts';
 import type { Reason } from '../../resource/status/reasons.ts';
 
@@ -98,7 +99,8 @@ function rollServing(
   const [next] = candidates;
   if (next === undefined) return undefined;
   const { pod, member } = next;
-  const message = `restarting ${pod.name}, which is outdated`;
+  const obstacle = resizeObstacle(pod, observed);
+  const message = `restarting ${pod.name}, which is outdated${obstacle === undefined ? '' : ` and cannot be resized in place: ${obstacle}`}`;
   if (member === undefined || !member.voter) return restart(pod, 'Outdated', message);
   if (view.voters.length === 1 && observed.spec.replicas === 1) {
     const warning = `restarting ${pod.name}, the only replica: the cluster is unavailable until it is ready`;

@@ -5,7 +5,7 @@
  */
 import type { Step } from '../decision.ts';
 import type { Observed } from '../observed.ts';
-import { type ClusterView, mayRemove, memberName } from '../cluster-view.ts';
+import { type ClusterView, type Member, mayRemove, memberName } from '../cluster-view.ts';
 
 export function removeTopMember(observed: Observed, view: ClusterView): Step | undefined {
   const { replicas } = observed.spec;
@@ -29,10 +29,15 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
       actions: [],
     };
   }
-  const pod = `${observed.name}-${top.ordinal}`;
-  if (top.leads) {
+  return removeMember(top, observed, view);
+}
+
+/** Takes the next step to remove a member that the quorum does not need. */
+export function removeMember(member: Member, observed: Observed, view: ClusterView): Step {
+  const pod = memberName(member, observed.name);
+  if (member.leads) {
     const target = view.voters.find(
-      ({ caughtUp, ordinal }) => caughtUp && ordinal !== undefined && ordinal < replicas,
+      ({ leads, caughtUp, ordinal = Infinity }) => !leads && caughtUp && ordinal < observed.spec.replicas,
     );
     if (target === undefined) {
       return {
@@ -52,15 +57,15 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
   }
   return {
     reason: 'RemovingMember',
-    message: `removing ${pod} (replica ${top.id}) from the cluster`,
+    message: `removing ${pod} (replica ${member.id}) from the cluster`,
     actions: [
-      ...(top.report === undefined ? [] : [{ kind: 'disconnectClients', pod } as const]),
-      { kind: 'removeMember', leaderPod: view.leaderPod, id: top.id },
+      ...(member.report === undefined ? [] : [{ kind: 'disconnectClients', pod } as const]),
+      { kind: 'removeMember', leaderPod: view.leaderPod, id: member.id },
     ],
     event: {
       type: 'Normal',
       reason: 'MemberRemoved',
-      message: `removing ${pod} (replica ${top.id}) from the cluster`,
+      message: `removing ${pod} (replica ${member.id}) from the cluster`,
     },
   };
 }

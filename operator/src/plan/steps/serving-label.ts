@@ -36,19 +36,24 @@ function misses({ members }: ReplicaReport, pod: ObservedPod): boolean {
   return atPod.length > 0 && atPod.every(({ connected }) => !connected);
 }
 
-/** The pods that are cut off, and those that a scale-down is about to remove, provided that others serve. */
+/**
+ * The pods that are cut off, and those that are about to be removed, provided that others serve. A scale-down
+ * removes pods, and so does the move of the `moving` ordinals to new volumes.
+ */
 export function excludedPods(
   observed: Observed,
   view: ClusterView | undefined,
   cutOff: readonly string[],
+  moving: readonly number[] = [],
 ): readonly string[] {
-  const { replicas } = observed.spec;
-  const othersServe = servingPods(observed, cutOff).some(({ ordinal }) => ordinal < replicas);
+  const leaves = ({ ordinal }: ObservedPod): boolean =>
+    ordinal >= observed.spec.replicas || moving.includes(ordinal);
+  const othersServe = servingPods(observed, cutOff).some((pod) => !leaves(pod));
   if (view === undefined || !othersServe) return cutOff;
   // A pod is taken out only when removals can begin, and then stays out while they are in progress.
   const isDue = (pod: ObservedPod): boolean =>
     !pod.labelledServing || (view.settled && view.members.some(({ ordinal }) => ordinal === pod.ordinal));
-  const leaving = observed.pods.filter((pod) => pod.ready && pod.ordinal >= replicas && isDue(pod));
+  const leaving = observed.pods.filter((pod) => pod.ready && leaves(pod) && isDue(pod));
   return [...cutOff, ...leaving.map(({ name }) => name)];
 }
 

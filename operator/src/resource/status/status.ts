@@ -21,6 +21,7 @@ import { SETTINGS_STATUS } from './settings.ts';
 import { SHARD_RESTORE_STATUS } from './shard-restore.ts';
 import { SHARDS_STATUS } from './shards.ts';
 import { STANDBY_STATUS } from './standby.ts';
+import { STORAGE_STATUS } from './storage.ts';
 import { TLS_STATUS } from './tls.ts';
 import { USAGE_STATUS } from './usage.ts';
 import { USER_STATUSES } from './users.ts';
@@ -164,6 +165,7 @@ export const STATUS = record(
       ),
     ),
     usage: optional(USAGE_STATUS),
+    storage: optional(STORAGE_STATUS),
     podFailures: optional(POD_FAILURES),
     settings: optional(SETTINGS_STATUS),
     users: optional(USER_STATUSES),

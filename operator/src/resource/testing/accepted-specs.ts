@@ -305,13 +305,6 @@ export const REFUSED_UPDATES: readonly RefusedUpdate[] = [
     must: 'must not be added',
   },
   {
-    what: 'a volume that shrinks',
-    before: { storage: { size: '2Gi' } },
-    after: { storage: { size: '2000Mi' } },
-    path: 'spec.storage.size',
-    must: 'must not shrink',
-  },
-  {
     what: 'TLS switched on',
     before: {},
     after: TLS_OF_ITS_OWN,

@@ -152,6 +152,18 @@ export const REFUSED_SPECS: readonly RefusedSpec[] = [
     must: 'must be a quantity',
   },
   {
+    what: 'a maximum size below the size',
+    spec: { storage: { size: '2Gi', maxSize: '2000Mi' } },
+    path: 'spec.storage.maxSize',
+    must: 'must not be less than size',
+  },
+  {
+    what: 'a maximum size in words',
+    spec: { storage: { maxSize: '1 TB' } },
+    path: 'spec.storage.maxSize',
+    must: 'must be a quantity',
+  },
+  {
     what: 'a class that is no name',
     spec: { storage: { storageClassName: 'Fast_SSD' } },
     path: 'spec.storage.storageClassName',

@@ -12,9 +12,7 @@ import { decide } from '../decide.ts';
 import type { Observed, ObservedVolume, PendingClaim } from '../observed.ts';
 
 const TEMPLATE_MS = NOW_MS - 5_000;
-const MISSPELT: PendingClaim = {
-  size: '1Gi',
-  storageClassName: 'standrd',
+const PENDING: PendingClaim = {
   createdMs: NOW_MS - 60_000,
   replaceable: true,
 };
@@ -26,14 +24,14 @@ function waiting(
   claim: Partial<ObservedVolume> = {},
 ): Observed {
   const base = notBootstrapped(1);
-  const claimTemplate = {
-    size: '1Gi',
-    createdMs: TEMPLATE_MS,
-    ...(templateClass === null ? {} : { storageClassName: templateClass }),
-  };
-  return {
+  const asked = { size: '1Gi', storageClassName: templateClass ?? undefined };
+  const claimTemplate = { ...asked, asked, createdMs: TEMPLATE_MS };
+  const observed = {
     ...base,
-    spec: { ...base.spec, storageClassName: specClass ?? undefined },
+    spec: {
+      ...base.spec,
+      storage: { size: '1Gi', ...(specClass !== null && { storageClassName: specClass }) },
+    },
     statefulSet: {
       name: 'demo',
       uid: 'set',
@@ -48,12 +46,15 @@ function waiting(
         bound: false,
         clusterId: undefined,
         replicaId: undefined,
-        pending: MISSPELT,
+        capacity: undefined,
+        requested: { size: '1Gi', storageClassName: 'standrd' },
+        pending: PENDING,
         ...claim,
       }),
     ],
     reports: new Map(),
   };
+  return { ...observed, status: decide(observed).status };
 }
 
 test('a claim that gets no volume is reported with its class', () => {
@@ -82,8 +83,8 @@ test('a corrected class replaces the StatefulSet first, and then the claim with 
 });
 
 test('a retained claim of a size that nothing can provide is replaced, too', () => {
-  const pending = { ...MISSPELT, storageClassName: 'standard', size: '1Pi' };
-  assert.deepEqual(kindsOf(decide(waiting('standard', 'standard', { pending })).actions), [
+  const requested = { storageClassName: 'standard', size: '1Pi' };
+  assert.deepEqual(kindsOf(decide(waiting('standard', 'standard', { requested })).actions), [
     'deletePendingClaim',
   ]);
 });
@@ -92,9 +93,9 @@ for (const [what, observed] of Object.entries({
   'has a volume': waiting('standard', 'standard', { bound: true, pending: undefined }),
   'has lost its volume': waiting('standard', 'standard', { pending: undefined }),
   'belongs to a cluster': waiting('standard', 'standard', { clusterId: CLUSTER }),
-  'a user has created': waiting('standard', 'standard', { pending: { ...MISSPELT, replaceable: false } }),
+  'a user has created': waiting('standard', 'standard', { pending: { ...PENDING, replaceable: false } }),
   'got the default class from Kubernetes': waiting(null, null, {
-    pending: { ...MISSPELT, createdMs: TEMPLATE_MS },
+    pending: { ...PENDING, createdMs: TEMPLATE_MS },
   }),
   'is being deleted': waiting('standard', 'standard', { deleting: true }),
 })) {
@@ -106,6 +107,13 @@ for (const [what, observed] of Object.entries({
 test('a class that an admission policy has put into the template is left alone', () => {
   const { statefulSet, ...observed } = waiting(null, 'standrd');
   assert.ok(statefulSet?.claimTemplate);
-  const claimTemplate = { ...statefulSet.claimTemplate, askedClass: '' };
+  const claimTemplate = { ...statefulSet.claimTemplate, asked: { size: '1Gi' } };
   assert.deepEqual(decide({ ...observed, statefulSet: { ...statefulSet, claimTemplate } }).actions, []);
+});
+
+test('the StatefulSet stays until it has given up its claims, and the status has recorded the edit', () => {
+  const { statefulSet, ...observed } = waiting('standard', 'standrd');
+  assert.ok(statefulSet);
+  assert.deepEqual(decide({ ...observed, statefulSet: { ...statefulSet, current: false } }).actions, []);
+  assert.deepEqual(decide({ ...observed, statefulSet, status: notBootstrapped().status }).actions, []);
 });

@@ -1,0 +1,80 @@
+/**
+ * Raises the memory limit of running pods to that of the template, all at once, since the quota follows the
+ * smallest member. A pod that then lacks nothing else gets the label of the current revision, and does not
+ * restart. The rolling update restarts all others.
+ */
+import { bytesOf, parseQuantity } from '../../resource/quantity.ts';
+import type { Action, Step } from '../decision.ts';
+import { type Observed, type ObservedPod, refusalOfChange, type Resources } from '../observed.ts';
+
+/** A kubelet needs a few seconds. */
+export const RESIZE_PATIENCE_MS = 60_000;
+
+export function resizePods(observed: Observed): Step | undefined {
+  const { statefulSet } = observed;
+  const { resources = {}, resizableRevisions = [], updateRevision: revision = '' } = statefulSet ?? {};
+  const { memory } = resources.limits ?? {};
+  if (statefulSet?.current !== true || memory === undefined) return undefined;
+  const outdated = observed.pods.filter((pod) => pod.revision !== revision && pod.ready && !pod.deleting);
+  const resized = outdated.filter(
+    (pod) =>
+      pod.resources?.limit === bytesOf(memory) &&
+      asksFor(pod, resources) &&
+      resizableRevisions.includes(pod.revision),
+  );
+  if (resized.length > 0) {
+    const message = `the memory limit of ${namesOf(resized)} is ${memory} now, without a restart`;
+    return {
+      reason: 'ResizingPods',
+      message,
+      actions: resized.map(({ name, uid }) => ({ kind: 'labelRevision', pod: { name, uid }, revision })),
+      event: { type: 'Normal', reason: 'PodsResized', message },
+    };
+  }
+  const growing = outdated.filter(
+    (pod) => hasLessMemory(pod, resources) && resizeObstacle(pod, observed) === undefined,
+  );
+  if (growing.length === 0) return undefined;
+  return {
+    reason: 'ResizingPods',
+    message: `raising the memory limit of ${namesOf(growing)} to ${memory}`,
+    actions: growing
+      .filter((pod) => !asksFor(pod, resources))
+      .map(({ name, uid }): Action => ({ kind: 'resizePod', pod: { name, uid }, resources })),
+  };
+}
+
+/** Why a pod with less memory than the template does not get more while it runs. */
+export function resizeObstacle(pod: ObservedPod, observed: Observed): string | undefined {
+  const { statefulSet, status, watchedSinceMs = 0, nowMs } = observed;
+  const { resources = {} } = statefulSet ?? {};
+  if (!hasLessMemory(pod, resources)) return undefined;
+  const updated = status.conditions.find(({ type }) => type === 'MembersUpdated');
+  const isOverdue =
+    updated?.status === 'False' &&
+    updated.observedGeneration === observed.generation &&
+    nowMs - Math.max(updated.sinceMs, watchedSinceMs) >= RESIZE_PATIENCE_MS;
+  return (
+    refusalOfChange(observed, { uid: pod.uid, field: 'resources', value: resources }) ??
+    (asksFor(pod, resources) ? pod.resources?.obstacle : undefined) ??
+    (isOverdue ? `the limit has not changed within ${RESIZE_PATIENCE_MS / 1_000} s` : undefined)
+  );
+}
+
+function hasLessMemory({ resources: own }: ObservedPod, { limits }: Resources): boolean {
+  return own !== undefined && limits?.memory !== undefined && own.limit < bytesOf(limits.memory);
+}
+
+/** The pod may have further amounts, such as the defaults of a LimitRange. */
+function asksFor({ resources: own }: ObservedPod, wanted: Resources): boolean {
+  return (['requests', 'limits'] as const).every((kind) => {
+    const amounts: Readonly<Record<string, string>> = own?.asked[kind] ?? {};
+    return Object.entries(wanted[kind] ?? {}).every(
+      ([name, amount]) => parseQuantity(amounts[name] ?? '') === parseQuantity(amount),
+    );
+  });
+}
+
+function namesOf(pods: readonly ObservedPod[]): string {
+  return pods.map(({ name }) => name).join(', ');
+}
