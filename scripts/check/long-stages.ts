@@ -74,6 +74,7 @@ export const LONG_STAGES: readonly Stage[] = [
     commands: [
       `PAXOSKV_TEST_UNBROKEN=1 ${programs('programs', 'cluster-clients')}`,
       programs('programs', 'cluster-clients', 'moved-channels', 'cluster-databases'),
+      programs('bindings'),
     ],
     needs: LANGUAGES,
   },

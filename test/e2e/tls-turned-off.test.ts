@@ -13,10 +13,8 @@ story('TLS that is removed in a hurry goes in two rolling restarts, with a quoru
   await assert.rejects(cluster.patch({ tls: null }), /must have allowPlaintext: true before it is removed/);
   await cluster.patch({ tls: { allowPlaintext: true } });
   await cluster.patch({ tls: null });
-  await untilTrue(
-    'the binding tells clients to use plaintext',
-    ROLLED_MS,
-    async () => atob(await field('secret', 'demo-service-binding', '.data.ssl')) === 'false',
+  await untilTrue('the binding tells clients to use plaintext', ROLLED_MS, async () =>
+    atob(await field('secret', 'demo-service-binding', '.data.uri')).startsWith('redis://'),
   );
   world.log('all pods accept plaintext');
   const load = await world.load(cluster);

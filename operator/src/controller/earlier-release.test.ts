@@ -15,6 +15,7 @@ import { decide } from '../plan/decide.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
 import { OWNED_KINDS, PAXOS_CLUSTER } from './cluster-objects.ts';
 import { PaxosClusterController } from './paxos-cluster-controller.ts';
+import { dataOf, type SecretData } from './secret-data.ts';
 
 const NAME = { namespace: 'shop', name: 'demo' };
 const KEPT = [
@@ -82,6 +83,8 @@ const kept = (server: FakeApiServer): KubeObject[] => [
   ...server.list(PERSISTENT_VOLUME_CLAIM),
   ...server.list(SECRET),
 ];
+const passwordsIn = (server: FakeApiServer): (string | undefined)[] =>
+  server.list(SECRET).map((secret) => dataOf(secret)?.['password'] ?? dataOf(secret)?.['secret']);
 const tracked = (server: FakeApiServer): string[] =>
   kept(server)
     .filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/instance'] !== undefined)
@@ -106,7 +109,7 @@ suite('a cluster that the previous operator has left', () => {
 
   test('is safe from Argo CD after a reconcile', async (t) => {
     const server = trackedServer();
-    const secrets = server.list(SECRET).map((secret) => (secret as { data?: unknown }).data);
+    const secrets = passwordsIn(server);
     assert.deepEqual(tracked(server), KEPT);
     await operate(t, server);
     assert.deepEqual(tracked(server), []);
@@ -115,13 +118,7 @@ suite('a cluster that the previous operator has left', () => {
       kept(server).map(({ metadata }) => `${metadata.name} ${metadata.labels?.['paxoskv.dev/cluster']}`),
       [...KEPT, 'demo-service-binding'].map((name) => `${name} demo`),
     );
-    assert.deepEqual(
-      server
-        .list(SECRET)
-        .slice(0, secrets.length)
-        .map((secret) => (secret as { data?: unknown }).data),
-      secrets,
-    );
+    assert.deepEqual(passwordsIn(server), secrets);
     server.delete(PAXOS_CLUSTER, NAME);
     assert.deepEqual(prunedByArgoCd(server, 'demo'), []);
   });
@@ -166,6 +163,17 @@ suite('a cluster that the previous operator has left', () => {
     server.setStatus(PAXOS_CLUSTER, NAME, { ...statusIn(server), binding: { name: 'demo-auth' } });
     await operate(t, server);
     assert.deepEqual(statusIn(server).binding, { name: 'demo-auth' });
+  });
+
+  test('loses the key ssl of its binding, with which Spring Boot cannot start', async (t) => {
+    const server = earlierServer();
+    const binding = (): SecretData =>
+      dataOf(server.get(SECRET, { ...NAME, name: 'demo-service-binding' })) ?? {};
+    const before = binding();
+    assert.equal(before['ssl'], 'false');
+    await operate(t, server);
+    assert.equal(binding()['ssl'], undefined);
+    assert.equal(binding()['url'], before['uri']);
   });
 
   test('keeps each condition at its index', () => {

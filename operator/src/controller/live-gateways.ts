@@ -95,7 +95,10 @@ export async function observeGateways(
       managedSecret,
       sourceAuthority: sourceAuthority ?? published?.[SOURCE_AUTHORITY_KEY],
       rollout: obstacle === undefined && clusterId !== undefined ? { clusterId, generation } : undefined,
-      outdated: bound && { acceptsTls: 'tls-uri' in bound, acceptsPlaintext: bound['ssl'] !== 'true' },
+      outdated: bound && {
+        acceptsTls: 'tls-uri' in bound,
+        acceptsPlaintext: bound['uri']?.startsWith('rediss:') !== true,
+      },
     },
   };
 }

@@ -58,6 +58,7 @@ export function connectionEntries(
   { host, requiresTls, acceptsTls, authority }: Route,
   login: Login | undefined,
 ): Entries {
+  const uri = redisUri(requiresTls, login, host, PORTS.redis);
   return {
     type: 'redis',
     provider: 'paxoskv',
@@ -66,15 +67,13 @@ export function connectionEntries(
     username: login?.username,
     password: login?.password,
     database: login?.database?.toString(),
-    uri: redisUri(requiresTls, login, host, PORTS.redis),
+    uri,
+    // Spring Cloud Bindings reads the user and TLS only from here. A key `ssl` keeps Spring Boot from starting.
+    url: uri,
     'tls-uri': acceptsTls ? redisUri(true, login, host, PORTS.redis) : undefined,
     'ca.crt': authority,
+    certificates: authority,
   };
-}
-
-/** Bindings have one more key than the Secrets with generated passwords. */
-export function bindingEntries(route: Route, login: Login | undefined): Entries {
-  return { ...connectionEntries(route, login), ssl: String(route.requiresTls) };
 }
 
 export function redisUri(usesTls: boolean, login: Login | undefined, host: string, port: number): string {

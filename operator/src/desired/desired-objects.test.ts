@@ -76,7 +76,7 @@ const keysOf = (name: string): string[] => {
 
 test('desiredObjects() omits the generated values of Secrets', () => {
   assert.deepEqual(keysOf('demo-cluster-secret'), []);
-  assert.deepEqual(keysOf('demo-auth'), ['type', 'provider', 'host', 'port', 'username', 'uri']);
+  assert.deepEqual(keysOf('demo-auth'), ['type', 'provider', 'host', 'port', 'username', 'uri', 'url']);
 });
 
 /** Without the objects of the archiver, the gateways, a standby and shards, which have their own tests. */

@@ -26,6 +26,7 @@ test('authSecret() has everything that a client needs to connect', () => {
     username: 'default',
     password: 'open sesame',
     uri: 'redis://default:open%20sesame@demo.shop.svc:6379',
+    url: 'redis://default:open%20sesame@demo.shop.svc:6379',
   });
   assert.match(textsOf(authSecret(inputExample({ tls: { secretName: 'mine' } })))['uri'] ?? '', /^rediss:/);
 });
@@ -104,7 +105,8 @@ test('serviceBinding() has the authority and a URI for each address', () => {
     port: '6379',
     username: 'default',
     password: '@',
-    ssl: 'true',
+    certificates: 'PEM',
+    url: 'rediss://default:%40@demo.shop.svc:6379',
     'ca.crt': 'PEM',
     uri: 'rediss://default:%40@demo.shop.svc:6379',
     'tls-uri': 'rediss://default:%40@demo.shop.svc:6379',

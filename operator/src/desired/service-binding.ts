@@ -5,8 +5,8 @@
 import type { V1Secret } from '@kubernetes/client-node';
 import { NOT_BACKED_UP } from './backup-exclusion.ts';
 import {
-  bindingEntries,
   boundRoute,
+  connectionEntries,
   gatewayRoute,
   type Login,
   redisUri,
@@ -41,7 +41,7 @@ export function serviceBinding(input: DesiredStateInput): Owned<V1Secret> | unde
     const address = externalAddress(service);
     return address && redisUri(tls.isRequired, login, address.host, address.redisPort);
   };
-  const entries = bindingEntries(boundRoute(input), login);
+  const entries = connectionEntries(boundRoute(input), login);
   const gateway = externalGatewayAddress(spec);
   const annotations = spec.auth.secretName === undefined ? {} : { [PASSWORD_SOURCE]: spec.auth.secretName };
   return secretOf(bindingMetadata(input, serviceBindingName(name), binding, { annotations }), {

@@ -2,7 +2,7 @@
 import type { V1Secret } from '@kubernetes/client-node';
 import type { UserSpec } from '../resource/spec/users.ts';
 import { passwordSecret } from './auth-secret.ts';
-import { bindingEntries, boundRoute, type ConnectionInput, secretOf } from './connection-entries.ts';
+import { boundRoute, connectionEntries, type ConnectionInput, secretOf } from './connection-entries.ts';
 import type { DesiredStateInput } from './desired-state-input.ts';
 import { BOUND_USER_LABEL, USER_LABEL } from './labels.ts';
 import { ownUserSecretName, userBindingName } from './names.ts';
@@ -41,6 +41,6 @@ export function userBindings(input: DesiredStateInput): Owned<V1Secret>[] {
       annotations: additions?.annotations ?? {},
     });
     const login = { username: name, password: binding.password, database };
-    return [secretOf(metadata, bindingEntries(boundRoute(input), login))];
+    return [secretOf(metadata, connectionEntries(boundRoute(input), login))];
   });
 }

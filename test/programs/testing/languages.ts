@@ -27,6 +27,7 @@ export const TOOLCHAINS = {
   go: 'go',
   ruby: 'ruby',
   java: 'java',
+  'spring-boot': 'java',
 } as const satisfies Record<string, Toolchain>;
 
 export type Language = keyof typeof TOOLCHAINS;
@@ -41,6 +42,7 @@ export const JAVA_LIBRARIES = path.join(JAVA_FOLDER, '*');
 const LETTUCE_6_FOLDER = path.join(JAVA_FOLDER, 'lettuce-6');
 /** The same libraries, but with Lettuce 6 instead of 7. */
 export const LETTUCE_6_LIBRARIES = path.join(LETTUCE_6_FOLDER, '*');
+export const SPRING_BOOT_LIBRARIES = path.join(INSTALLED, 'spring-boot', '*');
 const COPY_DEPENDENCIES = 'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies';
 
 /** A prerequisite, and a command that succeeds in the folder of the programs if it is installed. */
@@ -105,11 +107,13 @@ async function install(language: Language): Promise<string | undefined> {
   } else if (toolchain === 'python') {
     await installPythonPackages(cwd, path.join(INSTALLED, language));
   } else if (toolchain === 'java') {
-    await whenChanged(read('pom.xml'), JAVA_FOLDER, async () => {
-      rmSync(JAVA_FOLDER, { recursive: true, force: true });
+    const folder = path.join(INSTALLED, language);
+    await whenChanged(read('pom.xml'), folder, async () => {
+      rmSync(folder, { recursive: true, force: true });
       const copy = ['--batch-mode', '--quiet', COPY_DEPENDENCIES];
-      await run('mvn', ...copy, `-DoutputDirectory=${JAVA_FOLDER}`);
-      await run('mvn', ...copy, '-Plettuce-6', `-DoutputDirectory=${LETTUCE_6_FOLDER}`);
+      await run('mvn', ...copy, `-DoutputDirectory=${folder}`);
+      if (language === 'java')
+        await run('mvn', ...copy, '-Plettuce-6', `-DoutputDirectory=${LETTUCE_6_FOLDER}`);
     });
   }
   return undefined;

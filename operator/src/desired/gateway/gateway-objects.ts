@@ -3,7 +3,7 @@ import type { V1NetworkPolicy, V1Secret, V1Service } from '@kubernetes/client-no
 import { withAppProtocols } from '../app-protocols.ts';
 import { NOT_BACKED_UP } from '../backup-exclusion.ts';
 import { serviceFor } from '../client-service.ts';
-import { bindingEntries, gatewayRoute, secretOf } from '../connection-entries.ts';
+import { connectionEntries, gatewayRoute, secretOf } from '../connection-entries.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { GATEWAY_SERVICE, gatewayPodSelector } from '../labels.ts';
 import { managedTlsSecret } from '../managed-tls-secrets.ts';
@@ -124,7 +124,7 @@ function binding(input: DesiredStateInput): Owned<V1Secret> | undefined {
   if (input.binding === undefined) return undefined;
   const name = gatewayBindingName(input.metadata.name);
   const { metadata } = gatewayHeader(input, 'Secret', { name, labels: NOT_BACKED_UP });
-  return secretOf(metadata, bindingEntries(gatewayRoute(input), defaultLogin(input.binding)));
+  return secretOf(metadata, connectionEntries(gatewayRoute(input), defaultLogin(input.binding)));
 }
 
 /** A monitor of their own puts the gateways into another job than the replicas, which the alerts rely on. */
