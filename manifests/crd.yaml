@@ -5,6 +5,9 @@ metadata:
   name: paxosclusters.paxoskv.dev
   labels:
     servicebinding.io/provisioned-service: 'true'
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,ServerSideApply=true
+    kustomize.toolkit.fluxcd.io/prune: disabled
 spec:
   group: paxoskv.dev
   scope: Namespaced
@@ -345,7 +348,7 @@ spec:
                   type: object
                   properties:
                     nodeSelector:
-                      description: Labels that a node must have.
+                      description: 'Labels that a node must have, in addition to kubernetes.io/os: linux.'
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -1384,6 +1387,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                      x-kubernetes-validations:
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     external:
                       description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
                       type: object
@@ -1510,6 +1517,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                      x-kubernetes-validations:
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     external:
                       type: object
                       required:
@@ -1629,6 +1640,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                      x-kubernetes-validations:
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     external:
                       type: object
                       required:
@@ -1695,7 +1710,7 @@ spec:
                       description: If false, the cluster has no gateways, and its Secrets lead to the replicas. The default is true. A cluster from before release 0.7.0 without spec.gateway gets gateways with its next image.
                       type: boolean
                     bind:
-                      description: Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints.
+                      description: Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints except the NoExecute taint of Cilium.
                       type: boolean
                     image:
                       description: The image of the gateways. The default is spec.image. If it is set, a new image of the replicas closes no connection.
@@ -2018,6 +2033,10 @@ spec:
                             x-kubernetes-validations:
                               - rule: isCIDR(self)
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                          x-kubernetes-validations:
+                            - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              optionalOldSelf: true
                         allowWithoutTls:
                           description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
                           type: boolean
@@ -2233,6 +2252,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
+                      x-kubernetes-validations:
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     monitors:
                       description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
@@ -2364,6 +2387,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
+                      x-kubernetes-validations:
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                   default:
                     enabled: true
                 auth:
@@ -4232,6 +4259,10 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
+                          x-kubernetes-validations:
+                            - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              optionalOldSelf: true
                         service:
                           description: Settings of the Service <name>-replication.
                           type: object
@@ -4314,6 +4345,10 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: isCIDR(self)
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                              x-kubernetes-validations:
+                                - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                                  message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                                  optionalOldSelf: true
                           x-kubernetes-validations:
                             - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
                               message: must be absent unless the type is NodePort or LoadBalancer

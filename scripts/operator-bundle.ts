@@ -1,6 +1,6 @@
 /**
  * The files of the bundle for OperatorHub and the Operator Lifecycle Manager (OLM), made from
- * `manifests/install.yaml` and the chart.
+ * `manifests/crd.yaml`, `manifests/operator.yaml` and the chart.
  */
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -57,10 +57,12 @@ interface Chart {
 
 /** `repository` has the images `operator` and `node`. */
 export function bundleFiles(repository: string): GeneratedFile[] {
-  const objects = loadAll(read(INSTALL_MANIFEST)) as Manifest[];
+  const objects = ['manifests/crd.yaml', INSTALL_MANIFEST].flatMap(
+    (file) => loadAll(read(file)) as Manifest[],
+  );
   const find = (kind: string, name = NAME): Manifest => {
     const found = objects.find((each) => each.kind === kind && each.metadata.name === name);
-    if (found === undefined) throw new Error(`${INSTALL_MANIFEST} has no ${kind} ${name}`);
+    if (found === undefined) throw new Error(`the manifests have no ${kind} ${name}`);
     return found;
   };
   // OLM chooses the namespace.

@@ -15,6 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        kubernetes: [usual]
         # GitHub ends a job after six hours. Each of these takes about four hours at most on two cores.
         arguments:
           - check
@@ -32,6 +33,9 @@ jobs:
           - check simulation standby-seeds shard-seeds link-seeds
           - check new-seeds
           - check spec spec-traces
+        include:
+          - { kubernetes: newest, arguments: check kubernetes }
+          - { kubernetes: newest, arguments: check e2e }
     steps:
       - uses: actions/checkout@v7
         with:
@@ -63,7 +67,9 @@ jobs:
       - name: Make room for the nodes of kind and the API servers
         run: sudo rm -rf /usr/local/lib/android /usr/share/dotnet
       # Some tests mount file systems and create cgroups, which requires root.
-      - run: sudo env "PATH=$PATH" .ci/run ${{ matrix.arguments }} ${SEED:+--seed "$((SEED % 10000 * 100000))"}
+      - run: >-
+          sudo env "PATH=$PATH" PAXOSKV_KIND_RELEASE=${{ matrix.kubernetes }}
+          .ci/run ${{ matrix.arguments }} ${SEED:+--seed "$((SEED % 10000 * 100000))"}
         env:
           # The long stages get new random input every night. The release check keeps its fixed seeds.
           SEED: ${{ startsWith(matrix.arguments, 'check ') && github.run_number || '' }}

@@ -8,13 +8,15 @@ name: ''
 nameSuffix: ''
 # -- Whether `global.imageRegistry` replaces the registry of `image`, and `global.imagePullSecrets` is added to `imagePullSecrets`.
 useGlobalImageSettings: false
+# -- Whether a new cluster without `storage.storageClassName` takes its class from `global.storageClass`, or else from `global.defaultStorageClass`.
+useGlobalStorageClass: true
 # -- Labels of the PaxosCluster.
 labels: {}
 # -- Annotations of the PaxosCluster.
 annotations: {}
 
-# -- The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time.
-replicas: 3
+# -- The number of replicas: 1, 3, 5 or 7. These tolerate 0, 1, 2 and 3 failures, respectively. The operator adds or removes one replica at a time. If no number is given, a new cluster gets 3, and an existing one keeps its number.
+replicas: null
 # -- The number of shards that divide database 0. Each has its own replicas, resources and quota. On an existing cluster, set 1 first, which enforces the rules of sharding and can be undone. Shards never merge, so the number must be a multiple of status.shards.minimum.
 shards: null
 # -- How gateways serve pipelines and commands that span several shards. A change restarts no pod. CONFIG SET cannot override these settings. Fields: pipelineOrder, crossSlotCommands.
@@ -45,7 +47,7 @@ resources:
     cpu: 100m
 # Controls which nodes the pods run on.
 scheduling:
-  # -- Labels that a node must have.
+  # -- Labels that a node must have, in addition to kubernetes.io/os: linux.
   nodeSelector: null
   # -- Affinity of the pods, as in a pod. Fields: nodeAffinity, podAffinity, podAntiAffinity.
   affinity: null

@@ -74,7 +74,9 @@ resources:
     memory: 160Mi
   limits:
     memory: 256Mi
-# -- Labels that a node must have.
+# -- If false, the pods run in their own user namespaces.
+hostUsers: true
+# -- Labels that a node must have, in addition to `kubernetes.io/os: linux`.
 nodeSelector: {}
 # -- Taints that the pods tolerate.
 tolerations: []

@@ -1,14 +1,26 @@
 /** Generates the values of the cluster chart and their schema from the description of the spec. */
+import assert from 'node:assert/strict';
 import { dump } from 'js-yaml';
-import { defaulted, type Field, type Fields } from '../../operator/src/resource/schema/description.ts';
+import {
+  defaulted,
+  type Field,
+  type Fields,
+  optional,
+} from '../../operator/src/resource/schema/description.ts';
 import { type Schema, structuralSchema } from '../../operator/src/resource/schema/structural-schema.ts';
 import { RESOURCES } from '../../operator/src/resource/spec/resources.ts';
 import { SPEC } from '../../operator/src/resource/spec/spec.ts';
 
 /** Only the operator sets `shardOf`. */
 const { shardOf: _, ...SPEC_FIELDS } = SPEC.fields;
+const REPLICAS = SPEC_FIELDS['replicas']?.node ?? assert.fail('the spec has the field replicas');
 const USER_FIELDS = {
   ...SPEC_FIELDS,
+  // A default number would undo `kubectl scale` in every upgrade, so `_helpers.tpl` adds it instead.
+  replicas: optional({
+    ...REPLICAS,
+    meaning: `${REPLICAS.meaning} If no number is given, a new cluster gets 3, and an existing one keeps its number.`,
+  }),
   // Helm would merge a default amount of memory into every upgrade, so `_resources.tpl` adds it instead.
   resources: defaulted(
     {
@@ -28,6 +40,8 @@ name: ''
 nameSuffix: ''
 # -- Whether \`global.imageRegistry\` replaces the registry of \`image\`, and \`global.imagePullSecrets\` is added to \`imagePullSecrets\`.
 useGlobalImageSettings: false
+# -- Whether a new cluster without \`storage.storageClassName\` takes its class from \`global.storageClass\`, or else from \`global.defaultStorageClass\`.
+useGlobalStorageClass: true
 # -- Labels of the PaxosCluster.
 labels: {}
 # -- Annotations of the PaxosCluster.
@@ -41,6 +55,7 @@ const OWN_SCHEMA = {
   // The limit leaves room for a hash and the beginning of the name.
   nameSuffix: { type: 'string', maxLength: 16, pattern: '^([a-z0-9]([-a-z0-9]*[a-z0-9])?)?$' },
   useGlobalImageSettings: { type: 'boolean' },
+  useGlobalStorageClass: { type: 'boolean' },
   labels: TEXTS,
   annotations: TEXTS,
 };

@@ -58,7 +58,7 @@ export const GENERATORS: readonly FileGenerator[] = [
     generate: async (draft) => (await import('./manifest-files.ts')).manifestFiles(draft),
   },
   {
-    name: 'manifests/install.yaml',
+    name: 'manifests/operator.yaml',
     generate: async (draft, { withoutHelm }) => {
       const { checkChartDigest, installManifest } = await import('./install-manifest.ts');
       if (!withoutHelm) return [installManifest(draft)];

@@ -42,7 +42,7 @@ async function run(options: Options): Promise<void> {
   console.log('The generated files are up to date.');
   if (options.withoutHelm) {
     console.log(
-      'manifests/install.yaml was not rendered (--without-helm). Only the digest of its chart was checked.',
+      'manifests/operator.yaml was not rendered (--without-helm). Only the digest of its chart was checked.',
     );
   }
 }

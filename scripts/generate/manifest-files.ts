@@ -18,7 +18,7 @@ export function manifestFiles(draft: Draft): GeneratedFile[] {
     draft.updated(`docs/runbooks/${alert.name}.md`, (page) => runbookWith(page, alert)),
   );
   return [
-    { path: 'manifests/crd.yaml', text: yaml(customResourceDefinition()) },
+    { path: 'manifests/crd.yaml', text: yaml(keptDefinition()) },
     { path: 'charts/paxoskv-operator/templates/crd.yaml', text: definitionTemplate() },
     { path: 'charts/paxoskv-operator/templates/_permissions.tpl', text: permissionsTemplate() },
     ...dashboardFiles().map(({ name, dashboard }) => ({
@@ -35,6 +35,16 @@ export function manifestFiles(draft: Draft): GeneratedFile[] {
     ...runbooks,
     { path: 'charts/paxoskv-operator/files/runbooks.yaml', text: runbooksFile(runbooks) },
   ];
+}
+
+/** All clusters would go with the CRD, so neither Argo CD nor Flux may prune it. */
+function keptDefinition(): object {
+  const definition = customResourceDefinition();
+  const annotations = {
+    'argocd.argoproj.io/sync-options': 'Prune=false,ServerSideApply=true',
+    'kustomize.toolkit.fluxcd.io/prune': 'disabled',
+  };
+  return { ...definition, metadata: { ...(definition['metadata'] as object), annotations } };
 }
 
 function yaml(object: unknown): string {

@@ -13,7 +13,7 @@ export interface Options {
 
 const FLAGS = [
   { name: 'check', help: 'write nothing; list the stale files, and exit with 1 if there are any' },
-  { name: 'without-helm', help: 'do not render manifests/install.yaml; fail if its chart has changed' },
+  { name: 'without-helm', help: 'do not render manifests/operator.yaml; fail if its chart has changed' },
   { name: 'help', help: 'print this help' },
 ];
 

@@ -1,8 +1,14 @@
 /** `kubectl apply` accepts all that we publish, with no warning, no lost field, and room below each limit. */
 import assert from 'node:assert/strict';
-import { before, describe, it } from 'node:test';
+import { before, describe, it, test } from 'node:test';
 import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
-import { kubectl, mustKubectl, untilEstablished } from '../testing/api-server.ts';
+import {
+  kubectl,
+  makeNamespace,
+  mustKubectl,
+  removeNamespace,
+  untilEstablished,
+} from '../testing/api-server.ts';
 import { droppedFields } from '../crd/dropped-fields.ts';
 import { type Manifest, objectsIn } from '../testing/helm.ts';
 import {
@@ -21,7 +27,7 @@ import { assertHeadroom, sizesOf } from './testing/limits.ts';
 const NAMESPACE = 'paxoskv-system';
 /** A dry run passes through all checks, and returns the object as it would be stored. */
 const DRY_RUN = '--dry-run=server';
-const INSTALL = manifestsIn('manifests/install.yaml');
+const INSTALL = manifestsIn('manifests/operator.yaml');
 
 serveOptionalKinds();
 
@@ -53,7 +59,7 @@ for (const [side, options] of Object.entries(SIDES)) {
       await mustKubectl(['wait', '--for=create', '--namespace', NAMESPACE, 'serviceaccount/default']);
     });
 
-    it('accepts install.yaml', async (t) => {
+    it('accepts operator.yaml', async (t) => {
       t.diagnostic(await apply(INSTALL, DRY_RUN));
     });
 
@@ -82,3 +88,28 @@ for (const [side, options] of Object.entries(SIDES)) {
     });
   });
 }
+
+test('deleting operator.yaml removes the operator, and keeps the clusters', async (t) => {
+  const namespace = await makeNamespace();
+  t.after(() => removeNamespace(namespace));
+  await removeDefinition();
+  await mustKubectl(
+    ['apply', '--server-side', '--filename=-'],
+    listOf(manifestsIn('manifests/{crd,operator}.yaml')),
+  );
+  await untilEstablished(DEFINITION);
+  const metadata = { name: 'demo', namespace };
+  const cluster = {
+    apiVersion: 'paxoskv.dev/v1alpha1',
+    kind: 'PaxosCluster',
+    metadata,
+    spec: { paused: true },
+  };
+  await mustKubectl(['create', '--filename=-'], cluster);
+
+  await mustKubectl(['delete', '--filename=-'], listOf(INSTALL));
+  const names = (kind: string, from: string) =>
+    mustKubectl(['get', kind, '--namespace', from, '--output=name']);
+  assert.equal(await names('deployments', NAMESPACE), '');
+  assert.equal((await names(DEFINITION, namespace)).trim(), 'paxoscluster.paxoskv.dev/demo');
+});

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FULL_SPEC } from '../../operator/src/desired/testing/input-example.ts';
 import { makeNamespace, mustKubectl, removeNamespace, untilEstablished } from '../testing/api-server.ts';
+import { helm } from '../testing/helm.ts';
 import {
   ALL_FEATURES,
   DEFINITION,
@@ -50,5 +51,37 @@ test('Helm installs both charts, and their releases leave room in their Secrets'
     ]);
     mustHelm(namespace, ['upgrade', 'plain', 'charts/paxoskv-cluster'], { paused: true });
     assert.equal(await memory(), '4Gi 4Gi');
+  });
+
+  const upgrade = (release: string, values: object, ...options: string[]): void => {
+    const args = ['upgrade', '--install', release, 'charts/paxoskv-cluster', ...options];
+    mustHelm(namespace, args, { paused: true, ...values });
+  };
+
+  await t.test('an upgrade keeps the result of kubectl scale, until the values name a number', async () => {
+    const replicas = () => get(`${DEFINITION}/scaled`, '--output=jsonpath={.spec.replicas}');
+    upgrade('scaled', {});
+    assert.equal(await replicas(), '3');
+    await mustKubectl(['scale', '--namespace', namespace, `${DEFINITION}/scaled`, '--replicas=5']);
+    for (const options of [[], ['--reuse-values']]) {
+      upgrade('scaled', { labels: { team: 'a' } }, ...options);
+      assert.equal(await replicas(), '5');
+    }
+    const hasConflicts = helm(['upgrade', '--help']).stdout.includes('--force-conflicts');
+    upgrade('scaled', { replicas: 7 }, ...(hasConflicts ? ['--force-conflicts'] : []));
+    assert.equal(await replicas(), '7');
+    upgrade('scaled', { replicas: 3 });
+    assert.equal(await replicas(), '3');
+  });
+
+  await t.test('a global StorageClass applies only to a new cluster', async () => {
+    const classAfter = async (release: string, global: object): Promise<string> => {
+      upgrade(release, { global });
+      return await get(`${DEFINITION}/${release}`, '--output=jsonpath={.spec.storage.storageClassName}');
+    };
+    assert.equal(await classAfter('classless', {}), '');
+    assert.equal(await classAfter('classless', { storageClass: 'fast' }), '');
+    assert.equal(await classAfter('classed', { storageClass: 'fast' }), 'fast');
+    assert.equal(await classAfter('classed', { storageClass: 'slow' }), 'fast');
   });
 });

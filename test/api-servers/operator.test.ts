@@ -1,5 +1,5 @@
 /**
- * Runs the operator with the permissions of `install.yaml`, until it has created every kind of object that it
+ * Runs the operator with the permissions of `operator.yaml`, until it has created every kind of object that it
  * may create. The audit log of the API server shows what became of each request.
  */
 import assert from 'node:assert/strict';
@@ -46,7 +46,7 @@ const SPECS = {
 
 async function startOperator(): Promise<BackgroundProgram> {
   await removeDefinition();
-  await mustKubectl(['apply', '--filename=-'], listOf(manifestsIn('manifests/install.yaml')));
+  await mustKubectl(['apply', '--filename=-'], listOf(manifestsIn('manifests/{crd,operator}.yaml')));
   await untilEstablished(DEFINITION);
   const token = await mustKubectl(['create', 'token', 'paxoskv-operator', '--namespace=paxoskv-system']);
   const config = JSON.parse(await mustKubectl(['config', 'view', '--minify', '--output=json'])) as {

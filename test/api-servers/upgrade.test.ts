@@ -120,6 +120,57 @@ test('external Services without TLS survive the upgrade from 0.6.0, and a furthe
   assert.ok(status.accepted, status.stderr);
 });
 
+const balanced = (...loadBalancerSourceRanges: string[]): object => ({
+  type: 'LoadBalancer',
+  loadBalancerSourceRanges,
+});
+const peers = (...ranges: string[]): object[] => ranges.map((cidr) => ({ ipBlock: { cidr } }));
+/** Each function puts ranges into one field of the spec. */
+const RANGE_FIELDS: readonly ((...ranges: string[]) => object)[] = [
+  (...ranges) => ({ service: balanced(...ranges) }),
+  (...ranges) => ({ writeService: balanced(...ranges) }),
+  (...ranges) => ({ readService: balanced(...ranges) }),
+  (...ranges) => ({ gateway: { externalService: balanced(...ranges) } }),
+  (...ranges) => ({ standby: { access: { from: peers(...ranges) } } }),
+  (...ranges) => ({ networkPolicy: { clients: peers(...ranges) } }),
+  (...ranges) => ({ networkPolicy: { monitors: peers(...ranges) } }),
+  (...ranges) => ({
+    networkPolicy: { clients: ranges.map((range) => ({ ipBlock: { cidr: '0.0.0.0/0', except: [range] } })) },
+  }),
+];
+
+test('an ambiguous range survives the upgrade from 0.6.0, and a new one is refused', async (t) => {
+  const namespace = await makeNamespace();
+  t.after(() => removeNamespace(namespace));
+  const [stored, valid] = ['192.0.2.7/24', '198.51.100.0/24'];
+  const cluster = (clusterName: string, spec: object): object => ({
+    apiVersion: 'paxoskv.dev/v1alpha1',
+    kind: 'PaxosCluster',
+    metadata: { name: clusterName, namespace },
+    spec: { ...spec, tls: { managed: true }, paused: true },
+  });
+  const refusalOf = async (object: object): Promise<string> =>
+    (await kubectl(['apply', '--server-side', '--dry-run=server', '--filename=-'], object)).stderr;
+  const earlier = scratchDirectory();
+  writeSources(releaseNamed('0.6.0').commit, earlier, ['manifests']);
+  await applyAll(manifestsIn('manifests/crd.yaml', earlier));
+  await untilEstablished(DEFINITION);
+  await applyAll(RANGE_FIELDS.map((field, index) => cluster(`old-${index}`, field(stored))));
+
+  await applyAll(manifestsIn('manifests/crd.yaml'));
+  const advice = /bits set beyond its prefix.* write 192\.0\.2\.0\/24/;
+  await eventually('the new rules apply', async () =>
+    advice.test(await refusalOf(cluster('new', { service: balanced('2001:db8::1/64') }))),
+  );
+  for (const [index, field] of RANGE_FIELDS.entries()) {
+    assert.match(await refusalOf(cluster('new', field(stored))), advice);
+    assert.match(await refusalOf(cluster(`old-${index}`, field(stored, '203.0.113.9/24'))), advice);
+    await applyAll([cluster(`old-${index}`, { ...field(valid, stored), replicas: 5 })]);
+    const status = ['--subresource=status', '--type=merge', '--patch={"status":{"observedGeneration":2}}'];
+    await mustKubectl(['patch', `paxoscluster/old-${index}`, '--namespace', namespace, ...status]);
+  }
+});
+
 test(`Helm upgrades both charts of ${name}`, async (t) => {
   const namespace = await makeNamespace();
   t.after(async () => {

@@ -54,8 +54,8 @@ describe('the manifests on a real API server', { skip: missing ?? false }, () =>
     });
   }
 
-  it('takes the pod of manifests/install.yaml in a restricted namespace', async () => {
-    const objects = objectsIn(readFileSync(path.join(ROOT, 'manifests/install.yaml'), 'utf8'));
+  it('takes the pod of manifests/operator.yaml in a restricted namespace', async () => {
+    const objects = objectsIn(readFileSync(path.join(ROOT, 'manifests/operator.yaml'), 'utf8'));
     const deployment = objects.find(({ kind }) => kind === 'Deployment') as Manifest & {
       readonly spec: { readonly template: { readonly spec: object } };
     };

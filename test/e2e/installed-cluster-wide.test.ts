@@ -10,11 +10,11 @@ import { Operator, PRESENT } from './testing/operator.ts';
 import { story } from './testing/story.ts';
 import { until } from './testing/waiting.ts';
 
-const MANIFEST = path.join(import.meta.dirname, '..', '..', 'manifests', 'install.yaml');
+const MANIFEST = path.join(import.meta.dirname, '..', '..', 'manifests', 'operator.yaml');
+const DEFINITION = path.join(path.dirname(MANIFEST), 'crd.yaml');
 const RELEASED_IMAGE = /paxoskv\/operator:\d+\.\d+\.\d+/g;
 /** The namespace in the manifest and in the documentation. */
 const HOME = 'paxoskv-system';
-const OF_THE_WHOLE_CLUSTER = 'clusterroles,clusterrolebindings';
 const MARK = 'app.kubernetes.io/name=paxoskv-operator';
 const OBSERVED_MS = 60_000;
 const ALONE_MS = 90_000;
@@ -71,16 +71,19 @@ async function mustBeAlone(): Promise<void> {
   assert.ok(!accepted, `there is a namespace ${HOME} already: this story takes a Kubernetes without`);
 }
 
-/** `kubectl apply --server-side -f manifests/install.yaml`, with the image for tests. */
+/** Applies both manifests as docs/kubernetes/operator.md describes it, with the image for tests. */
 async function applyManifest(): Promise<void> {
   const text = readFileSync(MANIFEST, 'utf8');
   assert.match(text, RELEASED_IMAGE);
   const items = loadAll(text.replaceAll(RELEASED_IMAGE, OPERATOR_IMAGE)) as KubeObject[];
-  await mustKubectl(['apply', '--server-side', '-f', '-'], { apiVersion: 'v1', kind: 'List', items });
+  await mustKubectl(['apply', '--server-side', '-f', DEFINITION, '-f', '-'], {
+    apiVersion: 'v1',
+    kind: 'List',
+    items,
+  });
 }
 
 /** As docs/kubernetes/operator.md describes it without Helm. The definition and all clusters stay. */
 async function removeOperator(): Promise<void> {
-  await mustKubectl(['delete', OF_THE_WHOLE_CLUSTER, '-l', MARK]);
-  await mustKubectl(['delete', 'namespace', HOME, '--ignore-not-found', '--timeout=50s']);
+  await mustKubectl(['delete', '--filename', MANIFEST, '--ignore-not-found', '--timeout=50s']);
 }

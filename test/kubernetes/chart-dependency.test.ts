@@ -120,6 +120,20 @@ describe("the cluster's chart as a dependency", { skip: helmMissing() ?? false }
     assert.deepEqual([bind, image], [true, 'mirror/owner/node:1']);
   });
 
+  it('takes the StorageClass from the global settings, unless it has its own', () => {
+    const both = { storageClass: 'first', defaultStorageClass: 'second' };
+    for (const [values, expected] of [
+      [{ global: both }, 'first'],
+      [{ global: { ...both, storageClass: '' } }, 'second'],
+      [{ global: { ...both, storageClass: '-' } }, undefined],
+      [{ global: both, kv: { storage: { storageClassName: 'own' } } }, 'own'],
+      [{ global: both, kv: { useGlobalStorageClass: false } }, undefined],
+    ] as const) {
+      const { storage } = clusterIn(objectsOf(values))['spec'] as { storage: Record<string, unknown> };
+      assert.equal(storage['storageClassName'], expected, JSON.stringify(values));
+    }
+  });
+
   it('ignores global settings that are empty or have not been requested', () => {
     const empty = { imageRegistry: '', imagePullSecrets: [] };
     assert.deepEqual(imageOf({ global: empty, kv: { image: IMAGE } }), [IMAGE, undefined]);

@@ -69,7 +69,7 @@ test(
     assert.equal(run.status, 0, run.stderr);
     assert.deepEqual(run.stdout.match(/(?<=^updated: ).*/gm), check.stderr.match(/(?<=^stale: ).*/gm));
     assert.match(read(copy, 'docs/openapi.yaml'), /version: 71\.2\.3/);
-    assert.match(read(copy, 'manifests/install.yaml'), /default: paxoskv\/node:71\.2\.3/);
+    assert.match(read(copy, 'manifests/operator.yaml'), /image: paxoskv\/operator:71\.2\.3/);
     assert.equal(generate(copy, ['--check']).status, 0);
   },
 );

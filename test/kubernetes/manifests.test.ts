@@ -8,7 +8,6 @@ import {
   REFUSAL_PERMISSIONS,
   REPLACEMENT_PERMISSIONS,
 } from '../../operator/src/controller/permissions.ts';
-import { customResourceDefinition } from '../../operator/src/resource/custom-resource-definition.ts';
 import { INSTALL_MANIFEST } from '../../scripts/generate/install-manifest.ts';
 import { bundleFiles } from '../../scripts/operator-bundle.ts';
 import { leaseRules, rulesOf } from '../../scripts/generate/operator-chart.ts';
@@ -17,12 +16,10 @@ import { objectsIn } from '../testing/helm.ts';
 const root = path.join(import.meta.dirname, '../..');
 const install = readFileSync(path.join(root, INSTALL_MANIFEST), 'utf8');
 
-test(`${INSTALL_MANIFEST} holds the definition, and the rights that the operator uses and no others`, () => {
+test(`${INSTALL_MANIFEST} holds the rights that the operator uses and no others`, () => {
   const objects = objectsIn(install);
   const named = (kind: string, name: string) =>
     objects.find((object) => object.kind === kind && object.metadata.name === name);
-  const definition = named('CustomResourceDefinition', 'paxosclusters.paxoskv.dev');
-  assert.deepEqual(definition?.['spec'], customResourceDefinition()['spec']);
   assert.deepEqual(
     named('ClusterRole', 'paxoskv-operator')?.['rules'],
     rulesOf([...CLUSTER_PERMISSIONS, ...REPLACEMENT_PERMISSIONS, ...REFUSAL_PERMISSIONS]),

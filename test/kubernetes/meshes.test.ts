@@ -99,7 +99,7 @@ for (const [mesh, restrictions] of Object.entries({
         .filter(({ selector }) => Object.entries(selector).every(([name, value]) => labels[name] === value))
         .filter(({ port }) => ports.includes(port))
         .map(({ port, accounts }) => [port, ...accounts]);
-    const operator = manifests('install.yaml').find(({ kind }) => kind === 'ServiceAccount')?.metadata;
+    const operator = manifests('operator.yaml').find(({ kind }) => kind === 'ServiceAccount')?.metadata;
     const readers = [
       `${operator?.namespace}/${operator?.name}`,
       'monitoring/prometheus-kube-prometheus-prometheus',

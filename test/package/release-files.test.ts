@@ -27,10 +27,11 @@ test(
     const read = (file: string): string => readFileSync(path.join(folder, file), 'utf8');
     const chart = path.join(folder, `paxoskv-operator-${PAXOSKV_VERSION}.tgz`);
     const fromChart = helm(['template', chart, '--set', 'prometheusRule.enabled=true']).stdout;
-    for (const manifests of [fromChart, read('install.yaml')]) {
+    for (const manifests of [fromChart, read('operator.yaml')]) {
       const operator = objectsIn(manifests).find(({ kind }) => kind === 'Deployment');
       assert.ok(JSON.stringify(operator).includes(`"--documentation=${SITE}"`));
     }
+    assert.match(read('crd.yaml'), /default: example\.com\/images\/node:/);
     for (const rules of [fromChart, read('prometheus-rules.yaml')])
       for (const { name } of ALERTS)
         assert.ok(rules.includes(`runbook_url: ${SITE}/runbooks/${name}.md\n`), name);

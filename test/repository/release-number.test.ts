@@ -36,7 +36,7 @@ test('no manifest, chart or manual page names an image or a package of another r
       ),
     ].map(([, number]) => ({ file, number })),
   );
-  assert.ok(stated.some(({ file }) => file === 'manifests/install.yaml'));
+  assert.ok(stated.some(({ file }) => file === 'manifests/operator.yaml'));
   assert.deepEqual(
     stated.filter(({ number }) => number !== version),
     [],

@@ -61,6 +61,31 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- end }}
 {{- end }}
 
+{{- /*
+If the values name no number, an existing cluster keeps its own. Any other number would undo `kubectl scale`,
+or conflict with it in a server-side apply.
+*/}}
+{{- define "paxoskv-cluster.replicas" -}}
+{{- .Values.replicas | default (include "paxoskv-cluster.live" . | fromJson | dig "spec" "replicas" 3) }}
+{{- end }}
+
+{{- /*
+The name of the StorageClass, or empty for the default one. A global class applies only to a new cluster,
+because another class would move the volumes of an existing one. With "-", Bitnami's charts ask for no class.
+*/}}
+{{- define "paxoskv-cluster.storageClass" -}}
+{{- $global := ternary dict (default dict .Values.global) (eq (toString .Values.useGlobalStorageClass) "false") }}
+{{- $class := $global.storageClass | default $global.defaultStorageClass }}
+{{- $live := include "paxoskv-cluster.live" . | fromJson }}
+{{- if .Values.storage.storageClassName }}
+{{- .Values.storage.storageClassName }}
+{{- else if and $class $live }}
+{{- dig "spec" "storage" "storageClassName" "" $live }}
+{{- else if and $class (ne (toString $class) "-") }}
+{{- $class }}
+{{- end }}
+{{- end }}
+
 {{- /* "true" if the Secrets of the cluster lead to its gateways, as the operator decides it, or else empty. */}}
 {{- define "paxoskv-cluster.isBound" -}}
 {{- $gateway := include "paxoskv-cluster.given" (.Values.gateway | default dict) | fromJson }}

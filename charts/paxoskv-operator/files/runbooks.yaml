@@ -2917,7 +2917,8 @@ PaxosKVReconcileFailing: |
   The remedy depends on the error in the log:
 
   - `forbidden`: restore the permissions with `helm upgrade` or
-    `kubectl apply --server-side -f manifests/install.yaml`. If the permissions are correct, fix the admission
+    `kubectl apply --server-side -f manifests/crd.yaml -f manifests/operator.yaml`.
+    If the permissions are correct, fix the admission
     rule that rejects the request.
   - `is invalid`: upgrade the `PaxosCluster` CRD to the operator's release.
   - 401: restart the operator's pod, and check its ServiceAccount.

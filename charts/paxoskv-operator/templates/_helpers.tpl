@@ -69,3 +69,8 @@ annotations:
 {{- $manual := trimSuffix "/" (default "docs" (index . 0).Values.documentation) | replace "$" "$$" }}
 {{- regexReplaceAll `([ (])docs(/[\w/-]+\.md)` (index . 1) (printf "${1}%s${2}" $manual) }}
 {{- end }}
+
+{{- /* The image exists only for Linux. */}}
+{{- define "paxoskv-operator.nodeSelector" -}}
+{{- mergeOverwrite (dict "kubernetes.io/os" "linux") (.Values.nodeSelector | default dict) | toYaml }}
+{{- end }}

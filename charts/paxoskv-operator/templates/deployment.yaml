@@ -39,10 +39,11 @@ spec:
       {{- with .Values.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
+      {{- if eq (toString .Values.hostUsers) "false" }}
+      hostUsers: false
       {{- end }}
+      nodeSelector:
+        {{- include "paxoskv-operator.nodeSelector" . | nindent 8 }}
       {{- with .Values.tolerations }}
       tolerations:
         {{- toYaml . | nindent 8 }}

@@ -13,7 +13,7 @@ import type { RuntimeEvent } from '../kube/runtime-event.ts';
 import { withHealth } from '../plan/conditions/health.ts';
 import { decide } from '../plan/decide.ts';
 import type { PaxosClusterStatus } from '../resource/status/status.ts';
-import { OWNED_KINDS, PAXOS_CLUSTER } from './cluster-objects.ts';
+import { type LooseObject, OWNED_KINDS, PAXOS_CLUSTER } from './cluster-objects.ts';
 import { PaxosClusterController } from './paxos-cluster-controller.ts';
 import { dataOf, type SecretData } from './secret-data.ts';
 
@@ -84,7 +84,9 @@ const kept = (server: FakeApiServer): KubeObject[] => [
   ...server.list(SECRET),
 ];
 const passwordsIn = (server: FakeApiServer): (string | undefined)[] =>
-  server.list(SECRET).map((secret) => dataOf(secret)?.['password'] ?? dataOf(secret)?.['secret']);
+  (server.list(SECRET) as LooseObject[]).map(
+    (secret) => dataOf(secret)?.['password'] ?? dataOf(secret)?.['secret'],
+  );
 const tracked = (server: FakeApiServer): string[] =>
   kept(server)
     .filter(({ metadata }) => metadata.labels?.['app.kubernetes.io/instance'] !== undefined)
@@ -168,7 +170,7 @@ suite('a cluster that the previous operator has left', () => {
   test('loses the key ssl of its binding, with which Spring Boot cannot start', async (t) => {
     const server = earlierServer();
     const binding = (): SecretData =>
-      dataOf(server.get(SECRET, { ...NAME, name: 'demo-service-binding' })) ?? {};
+      dataOf(server.find(SECRET, { ...NAME, name: 'demo-service-binding' })) ?? {};
     const before = binding();
     assert.equal(before['ssl'], 'false');
     await operate(t, server);

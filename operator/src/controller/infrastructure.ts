@@ -4,6 +4,7 @@
  * a large Kubernetes cluster has thousands of them and a healthy PaxosCluster rarely needs them.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import type { NetworkedNode } from '../desired/gateway/placement.ts';
 import { mayRunOn, type SchedulablePod, type SelectableNode } from '../desired/node-selection.ts';
 import { ZONE } from '../desired/spreading.ts';
 import { NODE, PERSISTENT_VOLUME } from '../kube/builtin-kinds.ts';
@@ -31,6 +32,7 @@ interface NodeObject extends KubeObject {
     readonly conditions?: readonly {
       readonly type: string;
       readonly status: string;
+      readonly reason?: string;
       readonly lastTransitionTime: string;
     }[];
   };
@@ -40,7 +42,7 @@ interface VolumeObject extends KubeObject {
   readonly spec: { readonly persistentVolumeReclaimPolicy: string };
 }
 
-export interface KnownNode extends SelectableNode {
+export interface KnownNode extends NetworkedNode {
   readonly readySinceMs: number | undefined;
 }
 
@@ -101,8 +103,8 @@ export class Infrastructure {
   }
 
   /** Returns undefined if the read is slow or fails. `observe` shares the read, and reports its failure. */
-  async recentNodes(): Promise<readonly KnownNode[] | undefined> {
-    const read = this.#nodes(this.#clockMs() - REFRESH_MS.urgent).catch(() => undefined);
+  async recentNodes(need: keyof typeof REFRESH_MS = 'urgent'): Promise<readonly KnownNode[] | undefined> {
+    const read = this.#nodes(this.#clockMs() - REFRESH_MS[need]).catch(() => undefined);
     return await Promise.race([read, pause(READ_MS_MAX, undefined, { ref: false })]);
   }
 
@@ -165,6 +167,7 @@ async function listNodes(api: KubeApi): Promise<KnownNode[]> {
         name: metadata.name,
         labels: metadata.labels ?? {},
         taints: spec?.taints ?? [],
+        hasCilium: status?.conditions?.some(({ reason }) => reason === 'CiliumIsUp') === true,
         readySinceMs: ready && Date.parse(ready.lastTransitionTime),
       });
     }

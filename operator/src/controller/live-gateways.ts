@@ -1,5 +1,5 @@
 /** Reads the gateways of one cluster, and finds out whether they can get the settings of the spec. */
-import type { GatewayState } from '../desired/desired-state-input.ts';
+import type { GatewayRollout, GatewayState } from '../desired/desired-state-input.ts';
 import { SOURCE_AUTHORITY_KEY } from '../desired/gateway/gateway-tls.ts';
 import { CLUSTER_LABEL } from '../desired/labels.ts';
 import { ALLOW_PLAINTEXT_OPTION, CERTIFICATE_OPTION } from '../desired/mounts.ts';
@@ -14,6 +14,7 @@ import { type CachedObjects, type LooseObject, PAXOS_CLUSTER } from './cluster-o
 import type { GatewayCertificates } from './gateway-certificates.ts';
 import { examineNodes, type NodeFindings } from './gateway-nodes.ts';
 import type { GatewayPods } from './gateway-pods.ts';
+import { nodeTraits } from './node-traits.ts';
 import type { PodRejections } from './pod-rejections.ts';
 import { templateSpec } from './pod-specs.ts';
 import { isReady } from './read-objects.ts';
@@ -57,7 +58,7 @@ export async function observeGateways(
   { fault, managedSecret, sourceAuthority }: GatewayCertificates,
 ): Promise<{ readonly state: GatewayState; readonly observed?: ObservedGateways }> {
   const { cached, refusingSlices } = sources;
-  const { name, namespace, generation } = cluster.metadata;
+  const { name, namespace } = cluster.metadata;
   const daemonSet = cached.find(DAEMON_SET, { namespace, name: gatewayName(name) });
   const exist = daemonSet !== undefined;
   const policy = cached.find(NETWORK_POLICY, { namespace, name: gatewayName(rootName(cluster)) });
@@ -71,7 +72,6 @@ export async function observeGateways(
   const misscheduledNodes = daemonSet === undefined ? 0 : await countMisscheduled(sources, daemonSet);
   const { rejection, ...findings } = await examineUnready(sources, cluster, daemonSet);
   const { status, isCurrent } = readDaemonSet(daemonSet, cluster, misscheduledNodes, findings);
-  const clusterId = pinnedId(cluster);
   const published = dataOf(cached.find(SECRET, { namespace, name: gatewayAuthorityName(name) }));
   const isUpdating =
     exist && (obstacle !== undefined || !isCurrent || status.updatedNodes < status.nodes + misscheduledNodes);
@@ -94,12 +94,27 @@ export async function observeGateways(
       havePolicy,
       managedSecret,
       sourceAuthority: sourceAuthority ?? published?.[SOURCE_AUTHORITY_KEY],
-      rollout: obstacle === undefined && clusterId !== undefined ? { clusterId, generation } : undefined,
+      rollout: obstacle === undefined ? await rolloutOf(sources, cluster, daemonSet) : undefined,
       outdated: bound && {
         acceptsTls: 'tls-uri' in bound,
         acceptsPlaintext: bound['uri']?.startsWith('rediss:') !== true,
       },
     },
+  };
+}
+
+async function rolloutOf(
+  { infrastructure }: GatewaySources,
+  cluster: PaxosCluster,
+  daemonSet: LooseObject | undefined,
+): Promise<GatewayRollout | undefined> {
+  const clusterId = pinnedId(cluster);
+  if (clusterId === undefined) return undefined;
+  const nodes = infrastructure.isForbidden ? undefined : await infrastructure.recentNodes('healthy');
+  return {
+    clusterId,
+    generation: cluster.metadata.generation,
+    nodeTraits: nodeTraits(cluster, daemonSet, nodes),
   };
 }
 

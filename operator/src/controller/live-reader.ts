@@ -31,6 +31,7 @@ import type { ClusterCredentials } from './shared-secrets.ts';
 import { readStatus } from './status-record.ts';
 import type { ClusterReader } from './reconcile.ts';
 import { replicaEndpoint } from './replica-endpoint.ts';
+import { podsAwaitingVelero } from './velero-restores.ts';
 import { LiveShards } from './sharding/live-shards.ts';
 import { awaitsTurn, lowShardOf, shardBlockingUpgrade } from './sharding/siblings.ts';
 import { hasShardedData } from '../plan/sharding/shard-survey.ts';
@@ -137,6 +138,7 @@ export class LiveReader implements ClusterReader<Observation> {
       awaitsTurn: awaitsTurn(cached, cluster),
       shardBlockingUpgrade: shardBlockingUpgrade(cached, cluster),
       orders: readOrders(objects.orders),
+      podsAwaitingVelero: podsAwaitingVelero(objects),
       missingSecrets: credentials.missing,
       tls: credentials.tls,
       missingMonitoring: missingMonitor(cluster, optionalKinds.served),

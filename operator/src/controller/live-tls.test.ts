@@ -160,7 +160,7 @@ suite('turning TLS on and off', () => {
       );
       for (const uri of [binding?.['uri'], binding?.['write-uri'], auth?.['uri']])
         assert.equal(uri?.split(':')[0], scheme);
-      assert.ok(binding?.['url']?.startsWith(`${scheme}://`));
+      assert.equal(binding?.['url']?.split(':')[0], scheme);
       assert.equal(auth?.['tls-uri'], binding['tls-uri']);
     });
 

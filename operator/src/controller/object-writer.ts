@@ -53,6 +53,7 @@ import {
   unlabelledClaims,
   unlessGone,
 } from './retained-objects.ts';
+import { awaitsVelero } from './velero-restores.ts';
 import { isMounted, mustGrow, statusOf } from './read-objects.ts';
 import type { ApplyRefusal } from './refusals.ts';
 import { changedClaimOwners, setClaimOwners } from './sharding/claim-owners.ts';
@@ -225,6 +226,7 @@ export class ObjectWriter {
     return desiredObjects(input).flatMap((object) => {
       const kind = kindOf(object);
       if (kind !== DEPLOYMENT && kind !== DAEMON_SET) return object;
+      if (isHeldByVelero(kind, objects)) return [];
       const { namespace, name } = object.metadata;
       const live = cached.find(kind, { namespace, name });
       const isArchiver = backup !== undefined && name === archiverName(input.metadata.name);
@@ -362,6 +364,7 @@ export class ObjectWriter {
     const live = cached.find(kind, { name, namespace: metadata.namespace });
     if (live === undefined || !isOwnedBy(live, metadata) || live.metadata.deletionTimestamp !== undefined)
       return;
+    if (isHeldByVelero(kind, objects)) return;
     const pods = [...objects.pods, ...(objects.archivePods ?? [])];
     if (kind === SECRET && isMounted(name, { ...objects, pods })) return;
     // The other objects of the gateways are deleted after the DaemonSet, and must outlast its pods.
@@ -398,6 +401,11 @@ export class ObjectWriter {
       return `${name} cannot grow to ${size}: ${error.message}`;
     }
   }
+}
+
+/** A Deployment adopts a restored pod, and deletes it when it is updated, scaled down or deleted. */
+function isHeldByVelero(kind: Kind, { archivePods = [] }: ClusterObjects): boolean {
+  return kind === DEPLOYMENT && archivePods.some(awaitsVelero);
 }
 
 /** The CRD of this kind was deleted. `OptionalKinds` detects this at its next poll. */

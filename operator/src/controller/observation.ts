@@ -11,7 +11,7 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import type { Observed } from '../plan/observed.ts';
 import type { ReplicaClient } from '../replica-client/replica-client.ts';
 import type { EffectiveCluster } from '../resource/copied-spec.ts';
-import { hasGatewaysByDefault } from '../resource/default-gateways.ts';
+import { hasGatewaysByDefault, keepsEarlierPods } from '../resource/default-gateways.ts';
 import type { WithWorkingImage } from '../resource/working-image.ts';
 import type { ClusterObjects, ObjectSource } from './cluster-objects.ts';
 import type { Infrastructure } from './infrastructure.ts';
@@ -79,6 +79,7 @@ export function desiredInput(
     surplusVolumesGo: surplusVolumesGo(podCount, { pods, volumes }),
     isOpenByDefault: isOpenByDefault(spec.image, objects, pods),
     hasGatewaysByDefault: hasGatewaysByDefault(status),
+    keepsEarlierPods: keepsEarlierPods({ spec, status }),
     placingFirstPods: isPlacingFirstPods(objects, dependencies.clockMs()),
     templateStorage: templateStorage(objects.statefulSet),
     operator: dependencies.operator,

@@ -61,6 +61,8 @@ export interface DesiredStateInput {
   readonly gateways?: GatewayState;
   /** False until a cluster of an earlier release has a new image. Its pod template must not change before. */
   readonly hasGatewaysByDefault?: boolean;
+  /** The cluster still has the image that it had under release 0.6.0, so no replica or gateway may restart. */
+  readonly keepsEarlierPods?: boolean;
   /** A standby needs a way to be promoted, even without `spec.standby`. */
   readonly isNotPrimary?: boolean;
   /** A copy from another namespace runs no gateway, archiver or replicator until it is detached. */
@@ -87,6 +89,16 @@ export interface GatewayRollout {
   readonly clusterId: string;
   /** The generation of the spec. */
   readonly generation: number;
+  /** Undefined if all nodes are ordinary ones. */
+  readonly nodeTraits?: NodeTraits | undefined;
+}
+
+/** What gateways that run on every node must know about the nodes: see `gateway/placement.ts`. */
+export interface NodeTraits {
+  /** The keys of the labels that mark virtual nodes. */
+  readonly virtualNodeKeys: readonly string[];
+  /** The keys of the taints with the effect NoExecute that gateways tolerate. Undefined means all. */
+  readonly noExecuteKeys: readonly string[] | undefined;
 }
 
 /** The credentials that applications get. */

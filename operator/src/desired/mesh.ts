@@ -1,4 +1,4 @@
-/** Adapts the NetworkPolicies and the pods to the service mesh in `spec.mesh`. */
+/** Adapts the NetworkPolicies, the Services and the pods to the service mesh in `spec.mesh`. */
 import type { V1NetworkPolicy } from '@kubernetes/client-node';
 import type { Mesh } from '../resource/spec/mesh.ts';
 import type { PaxosClusterSpec } from '../resource/spec/spec.ts';
@@ -14,6 +14,8 @@ interface MeshNeeds {
    * sidecar stops while a gateway still lingers, and keeps a restore pod from completing.
    */
   readonly podAnnotations?: Readonly<Record<string, string>>;
+  /** For the pods, and for the Services whose connections must reach a particular pod. */
+  readonly labels?: Readonly<Record<string, string>>;
 }
 
 const NEEDS: Readonly<Record<Mesh, MeshNeeds>> = {
@@ -25,6 +27,9 @@ const NEEDS: Readonly<Record<Mesh, MeshNeeds>> = {
   IstioAmbient: {
     tunnelPort: 15_008,
     probeSources: ['169.254.7.127/32', 'fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128'],
+    // A waypoint would lead every application to the gateway on the waypoint's own node. Between the pods of a
+    // cluster, it would be a single point of failure.
+    labels: { 'istio.io/use-waypoint': 'none' },
   },
   IstioSidecar: { podAnnotations: { 'sidecar.istio.io/nativeSidecar': 'true' } },
 };
@@ -35,6 +40,10 @@ function needsOf({ mesh }: PaxosClusterSpec): MeshNeeds {
 
 export function meshAnnotations(spec: PaxosClusterSpec): Readonly<Record<string, string>> {
   return needsOf(spec).podAnnotations ?? {};
+}
+
+export function meshLabels(spec: PaxosClusterSpec): Readonly<Record<string, string>> {
+  return needsOf(spec).labels ?? {};
 }
 
 /**

@@ -7,6 +7,13 @@ import type { Manifest } from './manifest.ts';
 
 export type SchedulablePod = Manifest<V1PodSpec>;
 
+const SYSTEM_LABEL = 'kubernetes.io/os';
+
+/** The images exist only for Linux, and a Windows node has no taint unless its administrator adds one. */
+export function onLinux(nodeSelector: Readonly<Record<string, string>> = {}): Record<string, string> {
+  return { [SYSTEM_LABEL]: 'linux', ...nodeSelector };
+}
+
 export interface SelectableNode {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -26,6 +33,8 @@ export function mayRunOn(
       matchFields.every((requirement) => meets(name, requirement)),
   );
   return (
+    // The template of an earlier release does not select Linux, but its pods cannot start anywhere else.
+    (labels[SYSTEM_LABEL] ?? 'linux') === 'linux' &&
     hasAffinity !== false &&
     Object.entries(nodeSelector).every(([key, value]) => labels[key] === value) &&
     // This includes PreferNoSchedule, which outweighs the preference for spreading.

@@ -4,6 +4,7 @@
  */
 import type { V1Service } from '@kubernetes/client-node';
 import { podSelector } from './labels.ts';
+import { meshLabels } from './mesh.ts';
 import { peerServiceName } from './names.ts';
 import { ownedMetadata, type Owned } from './owned-object.ts';
 import { ALL_PORTS, servicePorts } from './ports.ts';
@@ -14,7 +15,9 @@ export function peerService(input: DesiredStateInput): Owned<V1Service> {
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedMetadata(input, peerServiceName(name), { labels: { 'paxoskv.dev/service': 'peers' } }),
+    metadata: ownedMetadata(input, peerServiceName(name), {
+      labels: { ...meshLabels(input.spec), 'paxoskv.dev/service': 'peers' },
+    }),
     spec: {
       type: 'ClusterIP',
       clusterIP: 'None',

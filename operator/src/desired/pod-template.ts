@@ -5,9 +5,10 @@ import { externalAddresses } from './external-addresses.ts';
 import { hostAndPort } from '../../../node/lib/addresses.ts';
 import { objectLabels, SERVING } from './labels.ts';
 import type { Manifest } from './manifest.ts';
-import { meshAnnotations } from './mesh.ts';
+import { meshAnnotations, meshLabels } from './mesh.ts';
 import { mounts, ORDERS_FILE } from './mounts.ts';
 import { DATA_VOLUME, podHost } from './names.ts';
+import { onLinux } from './node-selection.ts';
 import { inheritedMetadata } from './owned-object.ts';
 import { type ReplicaContainer, UNPRIVILEGED, withAdditions } from './pod-additions.ts';
 import { ALL_PORTS, PORTS } from './ports.ts';
@@ -41,9 +42,18 @@ export function podTemplate(input: DesiredStateInput): Manifest<Required<V1PodTe
   const { labels, annotations } = spec.pod;
   const added = spec.podTemplate?.metadata;
   const inherited = inheritedMetadata(input);
+  const isEarlier = input.keepsEarlierPods === true;
+  const pod = withAdditions(spec.podTemplate?.spec ?? {}, {
+    ...podBasics(input),
+    ...scheduling(input),
+    initContainers: [initContainer(input)],
+    containers: [container(input)],
+    volumes: mounts(input).map(({ volume }) => volume),
+  });
   return {
     metadata: {
       labels: {
+        ...(!isEarlier && meshLabels(spec)),
         ...inherited.labels,
         ...labels,
         ...added?.labels,
@@ -59,16 +69,7 @@ export function podTemplate(input: DesiredStateInput): Manifest<Required<V1PodTe
         ...DEFAULT_CONTAINER,
       },
     },
-    spec: withSpreading(
-      input,
-      withAdditions(spec.podTemplate?.spec ?? {}, {
-        ...podBasics(input),
-        ...scheduling(input),
-        initContainers: [initContainer(input)],
-        containers: [container(input)],
-        volumes: mounts(input).map(({ volume }) => volume),
-      }),
-    ),
+    spec: withSpreading(input, isEarlier ? pod : { ...pod, nodeSelector: onLinux(pod.nodeSelector) }),
   };
 }
 
@@ -88,6 +89,25 @@ export function podBasics(input: DesiredStateInput): Manifest<Partial<V1PodSpec>
     },
     ...ifGiven('imagePullSecrets', spec.imagePullSecrets),
   };
+}
+
+/** With these fields of the replicas' pods, another pod can run the same image and resolve the same names. */
+const SHARED_FIELDS = [
+  'imagePullSecrets',
+  'securityContext',
+  'hostUsers',
+  'dnsPolicy',
+  'dnsConfig',
+  'hostAliases',
+];
+
+/** `more` names further fields that the pod takes from the replicas. */
+export function sharedFields(
+  input: DesiredStateInput,
+  more: readonly string[] = [],
+): Manifest<Partial<V1PodSpec>> {
+  const names = new Set([...SHARED_FIELDS, ...more]);
+  return Object.fromEntries(Object.entries(podTemplate(input).spec).filter(([name]) => names.has(name)));
 }
 
 function container(input: DesiredStateInput): ReplicaContainer {

@@ -34,6 +34,7 @@ import { finishedRestorePod, restoreShard, stopsReplicas } from './steps/shard-r
 import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes, completeAnnotations } from './steps/annotate-volumes.ts';
 import { explainHold, isLeftAlone } from './upgrade-hold.ts';
+import { isHeldByVelero, podCountForVelero, withVeleroHold } from './velero-hold.ts';
 import type { ClusterView } from './cluster-view.ts';
 
 /** The requeue delay after an action, whose effect appears quickly. */
@@ -64,11 +65,12 @@ function decideForReplicas(observed: Observed): Decision {
         ...requestActions(state, status.standby),
         ...finishedRestorePod(observed),
         ...completeAnnotations(state),
-      ];
+      ].filter((action) => !isHeldByVelero(observed, action));
   const actions = takesNoStep ? requested : actionsOf(state, plan, requested);
   const isRestoring =
     state.copy === undefined && (stopsReplicas(observed) || restore(observed, state.clusterId) !== undefined);
-  const podCount = isRestoring ? 0 : podCountOf(observed, state.clusterId, state.view);
+  const wantedPodCount = isRestoring ? 0 : podCountOf(observed, state.clusterId, state.view);
+  const podCount = Math.max(wantedPodCount, podCountForVelero(observed));
   const events = observed.deleting ? [] : eventsOf(observed, plan, status);
   const serving = servingPods(observed, state.excluded);
   return {
@@ -104,8 +106,9 @@ function idlePlan(observed: Observed): Plan {
  */
 function planOf(state: ClusterState): Plan {
   const { observed, shardRestore } = state;
-  const restoring = restoreShard(observed, shardRestore);
-  const { recovery, others } = stopsReplicas(observed) ? NO_PROPOSALS : proposalsOf(state);
+  const proposals = stopsReplicas(observed) ? NO_PROPOSALS : proposalsOf(state);
+  const proposed = [restoreShard(observed, shardRestore), proposals.recovery, ...proposals.others];
+  const [restoring, recovery, ...others] = proposed.map((step) => withVeleroHold(observed, step));
   const steps = [restoring, recovery, ...others, explainHold(observed)].filter((step) => step !== undefined);
   // A recovery holds up every step except those of a restore, which may be waiting for it or may end it.
   const allowed = observed.status.recovery?.done === false ? [recovery, restoring] : steps;

@@ -584,6 +584,8 @@ export interface Observed {
   /** Why Kubernetes cannot create the missing pods. */
   readonly podRejection?: string | undefined;
   readonly restorePod?: RestorePod | undefined;
+  /** The names of the pods, of any kind, whose volumes Velero is still filling. */
+  readonly podsAwaitingVelero?: readonly string[];
   readonly volumes: readonly ObservedVolume[];
   /** The reports of the replicas that responded, keyed by pod name. */
   readonly reports: ReadonlyMap<string, ReplicaReport>;

@@ -17,6 +17,11 @@ export function hasGatewaysByDefault({ gatewaysByDefault, clusterId }: History):
   return gatewaysByDefault === true || clusterId === undefined;
 }
 
+/** Unlike `hasGatewaysByDefault`, this changes together with the image, so that the pods restart only once. */
+export function keepsEarlierPods({ spec, status }: Pick<PaxosCluster, 'spec' | 'status'>): boolean {
+  return !hasGatewaysByDefault(status) && spec.image === (status.workingImage ?? spec.image);
+}
+
 /**
  * In the result, `spec.gateway` is set exactly if the cluster has gateways. Its `bind` is undefined only
  * while the Secrets wait for every node to have one.

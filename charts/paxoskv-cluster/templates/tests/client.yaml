@@ -28,10 +28,11 @@ spec:
   imagePullSecrets:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- with $placement.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
+  {{- if eq (toString ((.Values.podTemplate).spec).hostUsers) "false" }}
+  hostUsers: false
   {{- end }}
+  nodeSelector:
+    {{- mergeOverwrite (dict "kubernetes.io/os" "linux") ($placement.nodeSelector | default dict) | toYaml | nindent 4 }}
   {{- with $placement.tolerations }}
   tolerations:
     {{- toYaml . | nindent 4 }}

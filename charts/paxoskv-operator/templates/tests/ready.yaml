@@ -23,10 +23,11 @@ spec:
   securityContext:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-  {{- with .Values.nodeSelector }}
-  nodeSelector:
-    {{- toYaml . | nindent 4 }}
+  {{- if eq (toString .Values.hostUsers) "false" }}
+  hostUsers: false
   {{- end }}
+  nodeSelector:
+    {{- include "paxoskv-operator.nodeSelector" . | nindent 4 }}
   {{- with .Values.tolerations }}
   tolerations:
     {{- toYaml . | nindent 4 }}

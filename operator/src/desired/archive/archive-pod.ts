@@ -3,11 +3,12 @@ import type { V1Affinity, V1Container, V1EnvVar, V1PodSpec } from '@kubernetes/c
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { type ArchiveComponent, archivePodSelector } from '../labels.ts';
 import type { Manifest } from '../manifest.ts';
-import { meshAnnotations } from '../mesh.ts';
+import { meshAnnotations, meshLabels } from '../mesh.ts';
 import type { Mount } from '../mounts.ts';
 import { podHost, podName } from '../names.ts';
+import { onLinux } from '../node-selection.ts';
 import { type InheritedMetadata, inheritedMetadata } from '../owned-object.ts';
-import { ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
+import { ifGiven, podBasics, podTemplate, RESTRICTED, sharedFields } from '../pod-template.ts';
 import { PORTS } from '../ports.ts';
 import type { ArchiveAccess } from './location.ts';
 import { shardTemplateLabels } from '../shard-labels.ts';
@@ -23,6 +24,7 @@ export function archivePodMetadata(
 ): InheritedMetadata {
   const inherited = inheritedMetadata({ spec });
   const labels = {
+    ...meshLabels(spec),
     ...inherited.labels,
     ...podLabels,
     'app.kubernetes.io/name': `paxoskv-${component}`,
@@ -41,18 +43,7 @@ export function archivePodMetadata(
  * These fields are copied from the replica pods, whether they come from `spec.scheduling` or
  * `spec.podTemplate`, because the restore pod determines the node of a volume.
  */
-const SHARED_FIELDS = new Set([
-  'nodeSelector',
-  'tolerations',
-  'priorityClassName',
-  'schedulerName',
-  'runtimeClassName',
-  'imagePullSecrets',
-  'securityContext',
-  'dnsPolicy',
-  'dnsConfig',
-  'hostAliases',
-]);
+const PLACEMENT_FIELDS = ['tolerations', 'priorityClassName', 'schedulerName', 'runtimeClassName'];
 
 export type ArchiveContainer = Manifest<V1Container & { args: string[] }>;
 
@@ -74,7 +65,8 @@ export function archivePodSpec(
   return {
     ...podBasics(input),
     ...ifGiven('serviceAccountName', access.serviceAccountName),
-    ...Object.fromEntries(Object.entries(ofReplicas).filter(([field]) => SHARED_FIELDS.has(field))),
+    ...sharedFields(input, PLACEMENT_FIELDS),
+    nodeSelector: onLinux(ofReplicas.nodeSelector),
     affinity: { ...ifGiven('nodeAffinity', ofReplicas.affinity?.nodeAffinity), ...affinity },
     containers: [
       {

@@ -5,61 +5,36 @@ import { givenOptions } from '../archive/location.ts';
 import type { DesiredStateInput, GatewayRollout } from '../desired-state-input.ts';
 import { gatewayPodSelector } from '../labels.ts';
 import type { Manifest } from '../manifest.ts';
-import { meshAnnotations } from '../mesh.ts';
+import { meshAnnotations, meshLabels } from '../mesh.ts';
 import { gatewayName, peerServiceName, serviceHost } from '../names.ts';
 import { GENERATION_ANNOTATION, inheritedMetadata, type Owned } from '../owned-object.ts';
-import { DRAIN_SECONDS, ifGiven, podBasics, podTemplate, RESTRICTED } from '../pod-template.ts';
+import { DRAIN_SECONDS, ifGiven, podBasics, RESTRICTED, sharedFields } from '../pod-template.ts';
 import { PORTS, type PortName } from '../ports.ts';
 import { probes } from '../probes.ts';
 import { gatewayHeader } from './gateway-header.ts';
 import { gatewayTlsMounts, gatewayTlsOptions, knowsSource } from './gateway-tls.ts';
 import { lastToLeave } from './last-to-leave.ts';
+import { gatewayPlacement } from './placement.ts';
 
 export const GATEWAY_PORTS: readonly PortName[] = ['redis', 'admin'];
 /** On each node, the old gateway stops only when the new one is ready. */
 const SURGE = { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } };
-/** A bound application may run on any node, and has no other way to the cluster. */
-const ALL_TAINTS = [{ operator: 'Exists' }];
-/** The nodes of Fargate and of virtual kubelets cannot run the pods of a DaemonSet. */
-const NO_VIRTUAL_NODES = {
-  nodeAffinity: {
-    requiredDuringSchedulingIgnoredDuringExecution: {
-      nodeSelectorTerms: [
-        {
-          matchExpressions: [
-            { key: 'eks.amazonaws.com/compute-type', operator: 'NotIn', values: ['fargate'] },
-            { key: 'type', operator: 'NotIn', values: ['virtual-kubelet'] },
-          ],
-        },
-      ],
-    },
-  },
-};
 /** Beyond the quorum timeout, a stopping gateway takes up to 10 s. The rest is for slow machines. */
 const STOP_SECONDS = 15;
-/**
- * With these fields of the replicas' pods, the gateways can run the same image and resolve the same names.
- */
-const SHARED_FIELDS = new Set([
-  'imagePullSecrets',
-  'securityContext',
-  'dnsPolicy',
-  'dnsConfig',
-  'hostAliases',
-]);
 
 export function gatewayDaemonSet(
   input: DesiredStateInput,
   gateway: GatewaySpec,
-  { clusterId, generation }: GatewayRollout,
+  rollout: GatewayRollout,
 ): Owned<V1DaemonSet> {
+  const { generation } = rollout;
   return {
     ...gatewayHeader(input, 'DaemonSet', { annotations: { [GENERATION_ANNOTATION]: String(generation) } }),
     spec: {
       selector: { matchLabels: gatewayPodSelector(input.metadata.name) },
       updateStrategy: SURGE,
       revisionHistoryLimit: 1,
-      template: template(input, gateway, clusterId),
+      template: template(input, gateway, rollout),
     },
   };
 }
@@ -71,16 +46,18 @@ export function gatewayDaemonSet(
 function template(
   input: DesiredStateInput,
   gateway: GatewaySpec,
-  clusterId: string,
+  { clusterId, nodeTraits }: GatewayRollout,
 ): Manifest<V1PodTemplateSpec> {
   const { name } = input.metadata;
   const inherited = inheritedMetadata(input);
   const { lingerSeconds, annotations, tolerations } = lastToLeave(input, gateway);
-  const runsEverywhere = gateway.bind !== false && gateway.tolerations === undefined;
-  const shared = Object.entries(podTemplate(input).spec).filter(([field]) => SHARED_FIELDS.has(field));
+  const placement = gatewayPlacement(gateway, nodeTraits);
+  const { hostUsers, ...shared } = sharedFields(input);
+  const isEarlier = input.keepsEarlierPods === true;
   return {
     metadata: {
       labels: {
+        ...(!isEarlier && meshLabels(input.spec)),
         ...inherited.labels,
         ...gateway.pod?.labels,
         'app.kubernetes.io/name': 'paxoskv-gateway',
@@ -96,13 +73,13 @@ function template(
     },
     spec: {
       ...podBasics(input),
-      ...Object.fromEntries(shared),
+      ...shared,
+      ...(!isEarlier && ifGiven('hostUsers', hostUsers)),
       serviceAccountName: gatewayName(name),
       terminationGracePeriodSeconds:
         lingerSeconds + DRAIN_SECONDS + gateway.quorumTimeoutSeconds + STOP_SECONDS,
-      nodeSelector: { 'kubernetes.io/os': 'linux', ...gateway.nodeSelector },
-      tolerations: [...tolerations, ...(gateway.tolerations ?? (runsEverywhere ? ALL_TAINTS : []))],
-      ...(runsEverywhere && { affinity: NO_VIRTUAL_NODES }),
+      ...placement,
+      tolerations: [...tolerations, ...placement.tolerations],
       ...ifGiven('priorityClassName', gateway.priorityClassName),
       containers: [container(input, gateway, clusterId)],
       volumes: gatewayTlsMounts(input).map(({ volume }) => volume),

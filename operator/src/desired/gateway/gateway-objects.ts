@@ -7,6 +7,7 @@ import { connectionEntries, gatewayRoute, secretOf } from '../connection-entries
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { GATEWAY_SERVICE, gatewayPodSelector } from '../labels.ts';
 import { managedTlsSecret } from '../managed-tls-secrets.ts';
+import { meshLabels } from '../mesh.ts';
 import { clusterRelabelings, monitorKind, monitorSpec } from '../monitor.ts';
 import {
   certManagerSecretName,
@@ -75,7 +76,7 @@ export function optionalGatewayObjects(input: DesiredStateInput): ObjectHeader[]
 
 function service(input: DesiredStateInput): Owned<V1Service> {
   return {
-    ...gatewayHeader(input, 'Service', { labels: GATEWAY_SERVICE }),
+    ...gatewayHeader(input, 'Service', { labels: { ...meshLabels(input.spec), ...GATEWAY_SERVICE } }),
     spec: {
       type: 'ClusterIP',
       // A gateway on another node could fail while the application lives.

@@ -54,6 +54,8 @@ export interface TextNode extends Described {
   readonly charactersMin: number;
   readonly charactersMax: number;
   readonly format?: 'date-time';
+  /** The parser returns the result in place of the stored text. */
+  readonly normalized?: (value: string) => string;
   readonly rules: readonly Rule<string>[];
 }
 
@@ -84,6 +86,7 @@ export interface ListNode extends Described {
   readonly itemsMax: number;
   /** The fields that identify items in server-side apply. Without any, the list is replaced as a whole. */
   readonly keys: readonly string[];
+  readonly rules: readonly Rule<readonly unknown[]>[];
 }
 
 /** Names chosen by the user, such as labels. */
@@ -197,11 +200,11 @@ export function text(
   meaning: string,
   {
     charactersMin = 0,
-    charactersMax,
     rules = [],
-  }: { charactersMin?: number; charactersMax: number; rules?: readonly Rule<string>[] },
+    ...others
+  }: Pick<TextNode, 'charactersMax'> & Partial<Pick<TextNode, 'charactersMin' | 'rules' | 'normalized'>>,
 ): Description<string> {
-  return { kind: 'text', meaning, charactersMin, charactersMax, rules };
+  return { kind: 'text', meaning, charactersMin, rules, ...others };
 }
 
 /** Of the form 2026-11-21T16:53:00Z. */
@@ -255,9 +258,14 @@ export function atLeast(least: string, must: string): Rule<string> {
 export function list<Value>(
   meaning: string,
   items: Description<Value>,
-  { itemsMin = 0, itemsMax, keys = [] }: { itemsMin?: number; itemsMax: number; keys?: readonly string[] },
+  {
+    itemsMin = 0,
+    itemsMax,
+    keys = [],
+    rules = [],
+  }: Pick<ListNode, 'itemsMax'> & Partial<Pick<ListNode, 'itemsMin' | 'keys' | 'rules'>>,
 ): Description<readonly Value[]> {
-  return { kind: 'list', meaning, items, itemsMin, itemsMax, keys };
+  return { kind: 'list', meaning, items, itemsMin, itemsMax, keys, rules };
 }
 
 export function map(

@@ -84,7 +84,7 @@ function parseKind(
       if (typeof raw !== 'string') refuse('must be a string');
       else if (!isWithin(Array.from(raw).length, node.charactersMin, node.charactersMax)) {
         refuse(`must have ${node.charactersMin} to ${node.charactersMax} characters`);
-      }
+      } else return node.normalized?.(raw) ?? raw;
       return raw;
     case 'choice':
       if (!node.choices.includes(raw as string)) refuse(`must be ${node.choices.join(' or ')}`);

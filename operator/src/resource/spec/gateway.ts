@@ -61,7 +61,7 @@ export const GATEWAY = record(
     ),
     bind: optional(
       boolean(
-        'Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints.',
+        'Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints except the NoExecute taint of Cilium.',
       ),
     ),
     image: optional(

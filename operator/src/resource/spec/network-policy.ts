@@ -1,28 +1,10 @@
 /** Limits connections to the replicas. */
-import { boolean, defaulted, list, optional, record, required, text } from '../schema/description.ts';
+import { boolean, defaulted, list, optional, record, required } from '../schema/description.ts';
+import { cidr, isUnambiguous, unambiguousRanges } from './address-ranges.ts';
 import { LABEL_SELECTOR } from './selectors.ts';
 
 const PEERS_MAX = 16;
 const EXCEPTIONS_MAX = 16;
-/** The longest IPv6 range. */
-const CIDR_CHARACTERS_MAX = 43;
-
-/** A rough check. The API server validates ranges completely. */
-const CIDR =
-  /^([0-9]{1,3}([.][0-9]{1,3}){3}[/]([0-9]|[12][0-9]|3[0-2])|[0-9a-f:.]*:[0-9a-f:.]*[/][0-9]{1,3})$/;
-
-export function cidr(meaning: string) {
-  return text(meaning, {
-    charactersMax: CIDR_CHARACTERS_MAX,
-    rules: [
-      {
-        cel: 'isCIDR(self)',
-        holds: (value) => CIDR.test(value),
-        must: 'must be a CIDR range, such as 10.0.0.0/8 or fd00::/8',
-      },
-    ],
-  });
-}
 
 const PEER = record(
   'Pods selected by label, or an IP range.',
@@ -49,7 +31,10 @@ const PEER = record(
 );
 
 export function policyPeers(meaning: string) {
-  return list(meaning, PEER, { itemsMax: PEERS_MAX });
+  const rule = unambiguousRanges(
+    `!has(each.ipBlock) || (${isUnambiguous('each.ipBlock.cidr')} && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, ${isUnambiguous('range')})))`,
+  );
+  return list(meaning, PEER, { itemsMax: PEERS_MAX, rules: [rule] });
 }
 
 export const NETWORK_POLICY = record(

@@ -96,7 +96,9 @@ const CONSTRAINT = record(
 );
 
 export const SCHEDULING = record('Controls which nodes the pods run on.', {
-  nodeSelector: optional(selectorLabels('Labels that a node must have.')),
+  nodeSelector: optional(
+    selectorLabels('Labels that a node must have, in addition to kubernetes.io/os: linux.'),
+  ),
   affinity: optional(AFFINITY),
   tolerations: optional(TOLERATIONS),
   topologySpreadConstraints: optional(

@@ -15,7 +15,7 @@ import {
   type ValueOf,
 } from '../schema/description.ts';
 import { ownAnnotations, ownLabels, qualifiedName } from '../schema/names.ts';
-import { cidr } from './network-policy.ts';
+import { cidr, isUnambiguous, unambiguousRanges } from './address-ranges.ts';
 
 const RANGES_MAX = 64;
 /** The maximum length of a DNS name. */
@@ -87,6 +87,7 @@ export const EXPOSURE_FIELDS = {
   loadBalancerSourceRanges: optional(
     list('The client IP ranges that the load balancer allows.', cidr('A CIDR range.'), {
       itemsMax: RANGES_MAX,
+      rules: [unambiguousRanges(isUnambiguous('each'))],
     }),
   ),
 };

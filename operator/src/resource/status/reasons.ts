@@ -230,6 +230,7 @@ export const REASONS = [
   'WaitingForReplicas',
   'WaitingForRestore',
   'WaitingForTurn',
+  'WaitingForVelero',
   'Waking',
   'Writable',
   'WrongSource',
