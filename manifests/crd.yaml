@@ -1388,7 +1388,7 @@ spec:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
-                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     external:
@@ -1518,7 +1518,7 @@ spec:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
-                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     external:
@@ -1641,7 +1641,7 @@ spec:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
-                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     external:
@@ -2034,7 +2034,7 @@ spec:
                               - rule: isCIDR(self)
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                           x-kubernetes-validations:
-                            - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                            - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                               message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                               optionalOldSelf: true
                         allowWithoutTls:
@@ -2253,7 +2253,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
-                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     monitors:
@@ -2388,7 +2388,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
-                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                   default:
@@ -4260,7 +4260,7 @@ spec:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                           x-kubernetes-validations:
-                            - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                            - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
                               message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                               optionalOldSelf: true
                         service:
@@ -4346,7 +4346,7 @@ spec:
                                   - rule: isCIDR(self)
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               x-kubernetes-validations:
-                                - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                                - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                                   message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                                   optionalOldSelf: true
                           x-kubernetes-validations:

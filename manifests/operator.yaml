@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/crd.yaml --filename manifests/operator.yaml
 #
-# sha256 of the chart's files: cb9b1c995884c97f1417fa14a374dad6c96ec0a2f675e3ec1f6223ef264ebd69
+# sha256 of the chart's files: 5857dc5ae0fd2c660bbfc4fc60973be20bd196ec8f44f13fcda95594b476b352
 ---
 apiVersion: v1
 kind: Namespace

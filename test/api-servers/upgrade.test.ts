@@ -165,9 +165,10 @@ test('an ambiguous range survives the upgrade from 0.6.0, and a new one is refus
   for (const [index, field] of RANGE_FIELDS.entries()) {
     assert.match(await refusalOf(cluster('new', field(stored))), advice);
     assert.match(await refusalOf(cluster(`old-${index}`, field(stored, '203.0.113.9/24'))), advice);
-    await applyAll([cluster(`old-${index}`, { ...field(valid, stored), replicas: 5 })]);
+    await applyAll([cluster(`old-${index}`, { ...field(stored), replicas: 5 })]);
     const status = ['--subresource=status', '--type=merge', '--patch={"status":{"observedGeneration":2}}'];
     await mustKubectl(['patch', `paxoscluster/old-${index}`, '--namespace', namespace, ...status]);
+    await applyAll([cluster(`old-${index}`, field(valid))]);
   }
 });
 

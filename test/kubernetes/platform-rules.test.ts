@@ -14,7 +14,7 @@ import { shardRestorePod } from '../../operator/src/desired/sharding/shard-resto
 import { promotionPod } from '../../operator/src/desired/standby/replicator.ts';
 import { FULL_SPEC, inputExample } from '../../operator/src/desired/testing/input-example.ts';
 import type { PaxosCluster } from '../../operator/src/resource/paxos-cluster.ts';
-import { helmMissing, rendered } from '../testing/helm.ts';
+import { helmMissing, type Manifest, rendered } from '../testing/helm.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -38,6 +38,7 @@ interface Platform {
   readonly accepts: (pod: Pod) => boolean;
 }
 
+const skip = helmMissing();
 const LINUX = { 'kubernetes.io/os': 'linux' };
 const POOL = { 'cloud.google.com/gke-spot': 'true' };
 const node = (labels: Labels, ...taints: SelectableNode['taints']): SelectableNode => ({
@@ -163,6 +164,15 @@ function objectsOfOperator({ spec, nodes = [] }: Omit<Platform, 'demand' | 'acce
   ];
 }
 
+/** Helm needs about a second for a chart, and most platforms use the default values. */
+const charts = new Map<string, Manifest[]>();
+function renderedOnce(chart: string, values: object = {}): Manifest[] {
+  const key = JSON.stringify([chart, values]);
+  const objects = charts.get(key) ?? rendered(chart, values);
+  charts.set(key, objects);
+  return objects;
+}
+
 function refused({ accepts }: Platform, pods: readonly Pod[]): string[] {
   return pods.filter((pod) => !accepts(pod)).map(({ name }) => name);
 }
@@ -174,10 +184,10 @@ for (const platform of PLATFORMS) {
     assert.deepEqual(refused(platform, pods), []);
   });
 
-  test(`the charts: ${platform.demand}`, { skip: helmMissing() }, () => {
+  test(`the charts: ${platform.demand}`, { skip }, () => {
     const objects = [
-      ...rendered('paxoskv-operator', platform.operator),
-      ...rendered('paxoskv-cluster', platform.spec),
+      ...renderedOnce('paxoskv-operator', platform.operator),
+      ...renderedOnce('paxoskv-cluster', platform.spec),
     ];
     const pods = podsIn(objects, true);
     assert.equal(pods.length, 3);

@@ -1392,7 +1392,7 @@ spec:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
-                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     external:
@@ -1522,7 +1522,7 @@ spec:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
-                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     external:
@@ -1645,7 +1645,7 @@ spec:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
-                        - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     external:
@@ -2038,7 +2038,7 @@ spec:
                               - rule: isCIDR(self)
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                           x-kubernetes-validations:
-                            - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                            - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                               message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                               optionalOldSelf: true
                         allowWithoutTls:
@@ -2257,7 +2257,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
-                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                     monitors:
@@ -2392,7 +2392,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
-                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
                           message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                           optionalOldSelf: true
                   default:
@@ -4264,7 +4264,7 @@ spec:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                           x-kubernetes-validations:
-                            - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr).ip() == cidr(each.ipBlock.cidr).masked().ip()) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range).ip() == cidr(range).masked().ip())))) || (oldSelf.hasValue() && each in oldSelf.value()))
+                            - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
                               message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                               optionalOldSelf: true
                         service:
@@ -4350,7 +4350,7 @@ spec:
                                   - rule: isCIDR(self)
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               x-kubernetes-validations:
-                                - rule: self.all(each, (!isCIDR(each) || cidr(each).ip() == cidr(each).masked().ip()) || (oldSelf.hasValue() && each in oldSelf.value()))
+                                - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
                                   message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
                                   optionalOldSelf: true
                           x-kubernetes-validations:

@@ -99,7 +99,8 @@ suite('the gateways', { concurrency: true }, () => {
   test('lose their affinity if GKE Autopilot refuses it', async (t) => {
     const cluster = newCluster(t);
     forbidNodes(cluster);
-    const refusal = 'GKE Warden rejected the request: [denied by autogke-node-affinity-selector-limitation]';
+    const refusal =
+      'admission webhook "warden" denied the request: [denied by autogke-node-affinity-selector-limitation]';
     cluster.server.fail(
       1_000,
       new Refused(400, 'BadRequest', refusal),

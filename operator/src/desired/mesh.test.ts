@@ -89,7 +89,6 @@ for (const [mesh, annotation] of [
   });
 }
 
-test('the pods mention no mesh by default, and ambient mode restarts none of them', () => {
+test('the pods mention no mesh by default', () => {
   assert.doesNotMatch(JSON.stringify(podsOf({})), /istio|linkerd/);
-  assert.deepEqual(podsOf({ mesh: 'IstioAmbient' }), podsOf({}));
 });

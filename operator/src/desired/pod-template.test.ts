@@ -176,7 +176,13 @@ test('podTemplate() does not change: that would restart all pods when the operat
   const file = path.join(import.meta.dirname, 'testing/pod-template.json');
   // The image and the resources are stored in each cluster's spec when the cluster is created.
   const resources = { requests: { cpu: '100m', memory: '256Mi' } };
-  const template = podTemplate(inputExample({ image: 'paxoskv/node:0.6.0', resources }));
+  const spec = { image: 'paxoskv/node:0.6.0', resources };
+  const template = podTemplate(inputExample(spec));
   if (process.env['RECORD'] === '1') writeFileSync(file, `${JSON.stringify(template, undefined, 2)}\n`);
   assert.deepEqual(template, JSON.parse(readFileSync(file, 'utf8')), 'if it must be, say so in CHANGELOG.md');
+  const { nodeSelector: _, ...earlier } = template.spec;
+  assert.deepEqual(podTemplate(inputExample(spec, { keepsEarlierPods: true })), {
+    ...template,
+    spec: earlier,
+  });
 });

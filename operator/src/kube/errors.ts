@@ -53,7 +53,7 @@ export class Forbidden extends ApiError {
 export class Unauthorized extends ApiError {
   override readonly code = 'UNAUTHORIZED';
 }
-/** 422: the object breaks its schema or a rule. */
+/** 422, or 400 from an admission webhook: the object breaks its schema or a rule. */
 export class Invalid extends ApiError {
   override readonly code = 'INVALID';
 }
@@ -122,6 +122,8 @@ export function apiError(asked: string, status: number, body: string, retryAfter
   if (status === 422 && fields.includes('metadata.uid')) return new Conflict(refusal);
   // Server-side apply reports an unknown field, or one of the wrong type, as an error of the server.
   if (message.includes('failed to create typed patch object')) return new Invalid(refusal);
+  // This is the status of a webhook that chooses none, such as that of GKE Autopilot.
+  if (status === 400 && /admission webhook .* denied the request/.test(message)) return new Invalid(refusal);
   return new (classOf(status))(refusal);
 }
 

@@ -16,6 +16,7 @@ import {
   BadAnswer,
   ConnectionFailed,
   Forbidden,
+  Invalid,
   InvalidAccess,
   RequestTimedOut,
   Unauthorized,
@@ -133,6 +134,7 @@ suite('HttpTransport', () => {
       [new Refused(500, 'InternalError', 'etcd is away'), Unavailable],
       [new Refused(429, 'TooManyRequests', 'slower'), Unavailable],
       [new Refused(400, 'BadRequest', 'what?'), ApiError],
+      [new Refused(400, '', 'admission webhook "policy" denied the request: no'), Invalid],
     ] as const;
     for (const [refused, type] of refusals) {
       server.fail(1, refused);

@@ -1,6 +1,6 @@
 /**
  * Ranges of IP addresses. Since version 1.36, Kubernetes refuses one such as 192.0.2.7/24, which could mean an
- * address or its network. The API server refuses it in a PaxosCluster too, unless it is already stored there.
+ * address or its network. The API server refuses it in a PaxosCluster too, unless its list is stored and unchanged.
  * The parser reads a stored one as the network, which is what it has always meant.
  */
 import { type Description, type Rule, text } from '../schema/description.ts';
@@ -26,15 +26,18 @@ export function cidr(meaning: string): Description<string> {
   });
 }
 
-/** Returns a CEL expression. A malformed range is left to the rule of `cidr`. */
+/**
+ * Returns a CEL expression. A malformed range is left to the rule of `cidr`. It uses `in`, because Kubernetes
+ * 1.31 finds no bound for the cost of `==` between ranges.
+ */
 export function isUnambiguous(range: string): string {
-  return `(!isCIDR(${range}) || cidr(${range}).ip() == cidr(${range}).masked().ip())`;
+  return `(!isCIDR(${range}) || cidr(${range}) in [cidr(${range}).masked()])`;
 }
 
 /** A rule for a list, since only that has an old value. `isValid` is a CEL expression about its item `each`. */
 export function unambiguousRanges(isValid: string): Rule<readonly unknown[]> {
   return {
-    cel: `self.all(each, ${isValid} || (oldSelf.hasValue() && each in oldSelf.value()))`,
+    cel: `self.all(each, ${isValid}) || (oldSelf.hasValue() && oldSelf.value() == self)`,
     optionalOldSelf: true,
     holds: () => true,
     must: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address',
