@@ -366,7 +366,7 @@ spec:
                   type: object
                   properties:
                     nodeSelector:
-                      description: Labels that a node must have.
+                      description: 'Labels that a node must have, in addition to kubernetes.io/os: linux.'
                       type: object
                       maxProperties: 32
                       additionalProperties:
@@ -1405,6 +1405,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                      x-kubernetes-validations:
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     external:
                       description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
                       type: object
@@ -1531,6 +1535,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                      x-kubernetes-validations:
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     external:
                       type: object
                       required:
@@ -1650,6 +1658,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: isCIDR(self)
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                      x-kubernetes-validations:
+                        - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     external:
                       type: object
                       required:
@@ -1716,7 +1728,7 @@ spec:
                       description: If false, the cluster has no gateways, and its Secrets lead to the replicas. The default is true. A cluster from before release 0.7.0 without spec.gateway gets gateways with its next image.
                       type: boolean
                     bind:
-                      description: Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints.
+                      description: Whether the host and uri in all Secrets of the cluster lead to the gateways. By default, they do in a new cluster, which becomes Ready only when its gateways are. In an existing cluster, they change once every node has a gateway. Unless bind is false or tolerations is set, gateways tolerate all taints except the NoExecute taint of Cilium.
                       type: boolean
                     image:
                       description: The image of the gateways. The default is spec.image. If it is set, a new image of the replicas closes no connection.
@@ -2039,6 +2051,10 @@ spec:
                             x-kubernetes-validations:
                               - rule: isCIDR(self)
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                          x-kubernetes-validations:
+                            - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
+                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              optionalOldSelf: true
                         allowWithoutTls:
                           description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
                           type: boolean
@@ -2254,6 +2270,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
+                      x-kubernetes-validations:
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                     monitors:
                       description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
@@ -2385,6 +2405,10 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
+                      x-kubernetes-validations:
+                        - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
+                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          optionalOldSelf: true
                   default:
                     enabled: true
                 auth:
@@ -4253,6 +4277,10 @@ spec:
                             x-kubernetes-validations:
                               - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                                 message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
+                          x-kubernetes-validations:
+                            - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
+                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              optionalOldSelf: true
                         service:
                           description: Settings of the Service <name>-replication.
                           type: object
@@ -4335,6 +4363,10 @@ spec:
                                 x-kubernetes-validations:
                                   - rule: isCIDR(self)
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
+                              x-kubernetes-validations:
+                                - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
+                                  message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                                  optionalOldSelf: true
                           x-kubernetes-validations:
                             - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
                               message: must be absent unless the type is NodePort or LoadBalancer

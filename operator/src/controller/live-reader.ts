@@ -34,6 +34,7 @@ import type { ClusterCredentials } from './shared-secrets.ts';
 import { readStatus } from './status-record.ts';
 import type { ClusterReader } from './reconcile.ts';
 import { replicaEndpoint } from './replica-endpoint.ts';
+import { podsAwaitingVelero } from './velero-restores.ts';
 import { LiveShards } from './sharding/live-shards.ts';
 import { awaitsTurn, lowShardOf, shardBlockingUpgrade, sourceVolumeSize } from './sharding/siblings.ts';
 import { hasShardedData } from '../plan/sharding/shard-survey.ts';
@@ -143,6 +144,7 @@ export class LiveReader implements ClusterReader<Observation> {
       awaitsTurn: awaitsTurn(cached, cluster),
       shardBlockingUpgrade: shardBlockingUpgrade(cached, cluster),
       orders: readOrders(objects.orders),
+      podsAwaitingVelero: podsAwaitingVelero(objects),
       missingSecrets: credentials.missing,
       tls: credentials.tls,
       missingMonitoring: missingMonitor(cluster, optionalKinds.served),

@@ -12,7 +12,7 @@ import type { Observed } from '../plan/observed.ts';
 import { isTemplateOutdated } from '../plan/storage/claim-template.ts';
 import type { ReplicaClient } from '../replica-client/replica-client.ts';
 import type { EffectiveCluster } from '../resource/copied-spec.ts';
-import { hasGatewaysByDefault } from '../resource/default-gateways.ts';
+import { hasGatewaysByDefault, keepsEarlierPods } from '../resource/default-gateways.ts';
 import type { WithWorkingImage } from '../resource/working-image.ts';
 import type { ClusterObjects, ObjectSource } from './cluster-objects.ts';
 import type { Infrastructure } from './infrastructure.ts';
@@ -87,6 +87,7 @@ export function desiredInput(
     surplusVolumesGo: surplusVolumesGo(podCount, { pods, volumes }),
     isOpenByDefault: isOpenByDefault(spec.image, objects, pods),
     hasGatewaysByDefault: hasGatewaysByDefault(status),
+    keepsEarlierPods: keepsEarlierPods({ spec, status }),
     placingFirstPods: isPlacingFirstPods(objects, dependencies.clockMs()),
     templateStorage: template,
     replacesStatefulSet: isTemplateOutdated(template, storage),

@@ -16,12 +16,12 @@ type Pod = Manifest<V1PodSpec>;
 export const HOSTNAME = 'kubernetes.io/hostname';
 export const ZONE = 'topology.kubernetes.io/zone';
 
-export function withSpreading({ metadata, spec, hasGatewaysByDefault }: DesiredStateInput, pod: Pod): Pod {
+export function withSpreading({ metadata, spec, keepsEarlierPods }: DesiredStateInput, pod: Pod): Pod {
   if (pod.topologySpreadConstraints !== undefined) return pod;
   const labelSelector = {
     matchLabels: podSelector(metadata.name),
     // The spare leaves after a move to new volumes, so its node counts as free.
-    ...(hasGatewaysByDefault !== false && {
+    ...(keepsEarlierPods !== true && {
       matchExpressions: [{ key: SPARE_LABEL, operator: 'DoesNotExist' }],
     }),
   };

@@ -3,10 +3,11 @@ import type { V1NetworkPolicy, V1Secret, V1Service } from '@kubernetes/client-no
 import { withAppProtocols } from '../app-protocols.ts';
 import { NOT_BACKED_UP } from '../backup-exclusion.ts';
 import { serviceFor } from '../client-service.ts';
-import { bindingEntries, gatewayRoute, secretOf } from '../connection-entries.ts';
+import { connectionEntries, gatewayRoute, secretOf } from '../connection-entries.ts';
 import type { DesiredStateInput } from '../desired-state-input.ts';
 import { GATEWAY_SERVICE, gatewayPodSelector } from '../labels.ts';
 import { managedTlsSecret } from '../managed-tls-secrets.ts';
+import { meshLabels } from '../mesh.ts';
 import { clusterRelabelings, monitorKind, monitorSpec } from '../monitor.ts';
 import {
   certManagerSecretName,
@@ -75,7 +76,7 @@ export function optionalGatewayObjects(input: DesiredStateInput): ObjectHeader[]
 
 function service(input: DesiredStateInput): Owned<V1Service> {
   return {
-    ...gatewayHeader(input, 'Service', { labels: GATEWAY_SERVICE }),
+    ...gatewayHeader(input, 'Service', { labels: { ...meshLabels(input.spec), ...GATEWAY_SERVICE } }),
     spec: {
       type: 'ClusterIP',
       // A gateway on another node could fail while the application lives.
@@ -124,7 +125,7 @@ function binding(input: DesiredStateInput): Owned<V1Secret> | undefined {
   if (input.binding === undefined) return undefined;
   const name = gatewayBindingName(input.metadata.name);
   const { metadata } = gatewayHeader(input, 'Secret', { name, labels: NOT_BACKED_UP });
-  return secretOf(metadata, bindingEntries(gatewayRoute(input), defaultLogin(input.binding)));
+  return secretOf(metadata, connectionEntries(gatewayRoute(input), defaultLogin(input.binding)));
 }
 
 /** A monitor of their own puts the gateways into another job than the replicas, which the alerts rely on. */

@@ -239,6 +239,7 @@ export const REASONS = [
   'WaitingForReplicas',
   'WaitingForRestore',
   'WaitingForTurn',
+  'WaitingForVelero',
   'Waking',
   'Writable',
   'WrongSource',
