@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { answering, healthy, volumeExample } from '../../../testing/observed-example.ts';
+import { answering, healthy, notBootstrapped, volumeExample } from '../../../testing/observed-example.ts';
 import { USAGE } from '../../../testing/model-status.ts';
 import { decide } from '../decide.ts';
 import type { Observed, ObservedVolume, PlannedSpec } from '../observed.ts';
@@ -88,7 +88,7 @@ test('volumes do not grow by themselves if that would give the data no more room
 });
 
 test('the target of a split starts with the expanded size of its source', () => {
-  const { spec, ...observed } = cluster({ size: '10Gi', maxSize: '1Ti' });
-  const { status } = decide({ ...observed, spec: { ...spec, inheritedSize: '80Gi' }, volumes: [] });
+  const { spec } = cluster({ size: '10Gi', maxSize: '1Ti' });
+  const { status } = decide(notBootstrapped(1, { spec: { ...spec, inheritedSize: '80Gi' }, volumes: [] }));
   assert.equal(status.storage?.size, '80Gi');
 });
