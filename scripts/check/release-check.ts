@@ -7,7 +7,15 @@ import type { Stage } from '../stages/stage.ts';
 import { STATIC_STAGES } from './gate.ts';
 import { area, KUBERNETES, long, programs, simulate, TEST } from './stage-parts.ts';
 
-const STORIES = ['smoke', 'gateways', 'restored-namespace', 'backups', 'operator-upgraded', 'leader-kills'];
+const STORIES = [
+  'smoke',
+  'gateways',
+  'grown',
+  'restored-namespace',
+  'backups',
+  'operator-upgraded',
+  'leader-kills',
+];
 
 /** Runs folders of `test/` at their ordinary sizes. The long stage of each folder uses the large ones. */
 function ordinarySizes(name: string, folders: readonly string[], needs: readonly Requirement[]): Stage {
@@ -74,7 +82,7 @@ export const RELEASE_CHECK: readonly Stage[] = [
       `E2E_LEADER_KILLS=4 npm run test:e2e -- ${STORIES.map((name) => `--story ${name}`).join(' ')}`,
     ],
     needs: [...KUBERNETES, 'git history', 'seaweedfs'],
-    images: ['current', 'defaults', 'update', 'last release'],
+    images: ['current', 'defaults', 'update', 'jobs', 'last release'],
     workers: 3,
   },
   {

@@ -21,7 +21,6 @@ story('the cluster starts after its StorageClass is corrected', async (world) =>
   const cluster = await misspelt(world);
   await cluster.apply(specWith('standard'));
   await cluster.healthy(CREATION_TIMEOUT_MS);
-  await assert.rejects(cluster.apply(specWith('other')), /must not change after the cluster is bootstrapped/);
 });
 
 story('a new resource with the default class does not wait for the retained claims', async (world) => {

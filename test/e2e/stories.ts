@@ -19,6 +19,7 @@ export const STORIES: readonly Story[] = [
   { name: 'volume-lost', labels: ['smoke'] },
   { name: 'rolling-update', labels: ['smoke'], images: ['update'] },
   { name: 'scaled', labels: [] },
+  { name: 'grown', labels: [], images: ['jobs'] },
   { name: 'old-volume', labels: [] },
   { name: 'bad-image', labels: [] },
   { name: 'storage-class', labels: [] },

@@ -703,30 +703,19 @@ PaxosKVDiskNearlyFull: |
   - In `/data`, delete any backups that you no longer need. Do the same with former data directories, which are
     named `removed-…` or `before-…`.
   - Run `paxosctl snapshot`, which trims the log.
-  - Enlarge the volume: raise `spec.storage.size` if the storage class can [grow
-    volumes](docs/kubernetes/volumes.md#growing-volumes). [Sizing](docs/operate/memory.md) gives the size that has
-    enough headroom.
+  - [Enlarge the volumes](docs/kubernetes/volumes.md#growing-volumes): raise `spec.storage.size`, or set
+    `spec.storage.maxSize`. [Sizing](docs/operate/memory.md) gives the size that has enough headroom.
   - Delete data, and set a [data quota](docs/operate/memory.md#the-data-quota) that fits the disk.
 
   ### If a volume cannot grow
 
-  If the API server refuses to enlarge a claim, the event `VolumeGrowthRefused` gives the reason, and the
-  operator retries every five minutes. If the storage cannot provide the new size, go back to the previous size.
-  You cannot lower `spec.storage.size` in an existing `PaxosCluster`. Instead, delete the `PaxosCluster` without
-  its dependents, and create it again with the previous size. The pods keep running. In this example,
-  `demo.yaml` is the cluster's manifest, in which you have restored the previous size:
+  The condition `StorageReady` gives the cause:
 
-  ```sh
-  kubectl -n shop delete paxoscluster demo --cascade=orphan
-  kubectl -n shop apply --server-side -f demo.yaml
-  ```
-
-  The claims may still request the larger size. On Kubernetes 1.34 or newer, you can lower each request, but it
-  must stay above the claim's `status.capacity`. In this example, the capacity is 10Gi:
-
-  ```sh
-  kubectl -n shop patch pvc data-demo-0 --type merge -p '{"spec":{"resources":{"requests":{"storage":"11Gi"}}}}'
-  ```
+  | Reason | Remedy |
+  | --- | --- |
+  | `VolumeTooSmall` | The API server refuses the size, usually because of a ResourceQuota. Raise that quota. The operator retries every five minutes. |
+  | `VolumeGrowthInfeasible` | The storage cannot expand the volume, so the operator tries [new volumes](docs/kubernetes/volumes.md#moving-to-new-volumes). If the claim of the spare stays pending, choose a smaller size or another class. |
+  | `VolumeResizing` | If this persists, read the events of the claim. Some drivers finish an expansion only when the pod restarts. |
 PaxosKVWritesStoppedByDisk: |
   # PaxosKVWritesStoppedByDisk
 
@@ -972,9 +961,9 @@ PaxosKVMemoryNearlyFull: |
   If the cluster has a [standby](docs/operate/standby.md), enlarge the standby first. It stops following if it has
   too little memory for its primary.
 
-  The operator restarts the replicas one at a time, the leader last. With `updateStrategy.type: OnDelete`,
-  delete the pods yourself. The [safe quota](docs/operate/memory.md#the-data-quota), which limits the data to what
-  fits in memory, rises only after all members have more memory.
+  The operator [resizes the running pods](docs/kubernetes/operator.md#memory), and the [safe
+  quota](docs/operate/memory.md#the-data-quota) rises within seconds. If Kubernetes cannot resize a pod, the quota
+  rises when that pod has restarted.
 
   Without the operator, restart the replicas one at a time, the leader last, with more memory or a larger
   `--memory-limit`.
@@ -1970,6 +1959,7 @@ PaxosKVClusterDegraded: |
   | `VoterMissing` | Wait while the pod starts or catches up. If its node is down, [replace the member](docs/kubernetes/nodes.md#replacing-a-member). If it exits repeatedly, look up its [exit code](docs/operate/troubleshooting.md#exit-codes). For exit code 3, [replace the disk](docs/runbooks/PaxosKVVolumeLost.md#replacing-a-broken-disk) |
   | `PodFailing` | The message names the cause. For details, read the pod's events and log |
   | `LimitBelowData` | [Raise the memory limit, or delete data](docs/kubernetes/operator.md#memory) |
+  | `SizeBelowData` | [Raise the size of the volumes, or delete data](docs/kubernetes/volumes.md#growing-volumes) |
   | `ReplicaDiverged` | [PaxosKVReplicasDiverged](docs/runbooks/PaxosKVReplicasDiverged.md) |
   | `ReplicaHalted` | [PaxosKVReplicaHalted](docs/runbooks/PaxosKVReplicaHalted.md) |
   | `RestoreFailed` | The message gives the cause. See [Restores](docs/reference/status.md#restores) |

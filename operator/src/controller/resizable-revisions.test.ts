@@ -13,6 +13,7 @@ test('a pod needs no restart if only its resources change, with a higher memory 
   for (const after of [
     template({ memory: '512Mi', cpu: '2' }),
     template({ memory: '2Gi' }),
+    template({}, { resources: { requests: { cpu: '500m' }, limits: { memory: '2Gi', cpu: '1' } } }),
     template({ memory: '2Gi', cpu: '1' }, { image: 'other:1' }),
     template({ memory: '2Gi', cpu: '1' }, { pod: { annotations: { restarted: 'now' } } }),
   ])

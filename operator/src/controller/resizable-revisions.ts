@@ -36,7 +36,10 @@ export async function resizableRevisions(
   return names.filter((_, index) => wanted && earlier[index] && isRaisedOnly(earlier[index], wanted));
 }
 
-/** Whether the templates differ only in resources, with a higher memory limit. A resize removes no amount. */
+/**
+ * Whether the templates differ only in resources, with a higher memory limit. A resize can neither remove an
+ * amount nor change the QoS class.
+ */
 export function isRaisedOnly(earlier: PodTemplate, wanted: PodTemplate): boolean {
   const [before, after] = [replicaResources(earlier.spec), replicaResources(wanted.spec)];
   const keeps = (kind: keyof Resources): boolean =>
@@ -45,7 +48,14 @@ export function isRaisedOnly(earlier: PodTemplate, wanted: PodTemplate): boolean
     memoryLimitOf(before) < memoryLimitOf(after) &&
     keeps('requests') &&
     keeps('limits') &&
+    isGuaranteed(before) === isGuaranteed(after) &&
     isDeepStrictEqual(withoutResources(earlier), withoutResources(wanted))
+  );
+}
+
+function isGuaranteed({ requests = {}, limits = {} }: Resources): boolean {
+  return (['cpu', 'memory'] as const).every(
+    (name) => limits[name] !== undefined && (requests[name] ?? limits[name]) === limits[name],
   );
 }
 

@@ -18,11 +18,13 @@ export interface JobsReport {
   readonly waiting: readonly number[];
   /** The longest time that it took to add a job, since the last request for `/mark`. */
   readonly longestWaitMs: number;
+  /** Only BullMQ reports these. */
+  readonly closedConnections: number;
   /** Errors, exits, and jobs that ran twice. */
   readonly faults: readonly string[];
 }
 
-const report = { added: 0, done: 0, longestWaitMs: 0, faults: [] as string[] };
+const report = { added: 0, done: 0, longestWaitMs: 0, closedConnections: 0, faults: [] as string[] };
 const waiting = new Set<number>();
 const stop = new AbortController();
 
@@ -36,7 +38,8 @@ function hear(line: string): void {
     const number = Number(line.slice('@done '.length));
     if (waiting.delete(number)) report.done += 1;
     else note(`job ${number} ran again`);
-  } else if (/^@failed|error/i.test(line)) note(line);
+  } else if (line === '@closed') report.closedConnections += 1;
+  else if (/^@failed|error/i.test(line)) note(line);
 }
 
 async function addJobs(producer: ApplicationProcess): Promise<void> {
