@@ -54,3 +54,10 @@ test('the new cluster does without gateways if the original does, and never gets
   assert.deepEqual(specOf({}, { gateway: { enabled: false } })['gateway'], { enabled: false });
   assert.equal(specOf({}, { gateway: { tlsSecretName: 'for-demo' } })['gateway'], undefined);
 });
+
+test('the new cluster gets the size to which the volumes of the original have grown', () => {
+  const storage = { size: '10Gi', maxSize: '1Ti' };
+  const status = { storage: { size: '80Gi', specSize: '10Gi' } };
+  const origin = { metadata: { name: 'demo' }, spec: { storage }, status } as Origin;
+  assert.deepEqual(specOf({ origin, fromFile: true })['storage'], { size: '80Gi', maxSize: '1Ti' });
+});

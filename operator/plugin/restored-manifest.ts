@@ -66,11 +66,18 @@ export function restoredManifest(request: RestoreRequest, nowMs: number): object
     spec: {
       ...copied,
       ...(shards !== undefined && { shards }),
+      ...storageOf(request),
       ...bindingsOf(request),
       ...tlsOf(request),
       ...(fromFile ? {} : { bootstrap: { recovery: recoveryOf(request, nowMs) } }),
     },
   };
+}
+
+/** The volumes of the original may have grown beyond its spec. */
+function storageOf({ origin }: RestoreRequest): object {
+  const size = origin?.status?.storage?.size;
+  return size === undefined ? {} : { storage: { ...origin?.spec?.storage, size } };
 }
 
 /** A tool that copies the bindings must not replace those of the original. */

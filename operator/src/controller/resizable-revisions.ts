@@ -1,6 +1,7 @@
 /** Finds the revisions of a StatefulSet whose pods become current by a resize, without a restart. */
 import { isDeepStrictEqual } from 'node:util';
 import { CONTROLLER_REVISION } from '../kube/builtin-kinds.ts';
+import { Forbidden } from '../kube/errors.ts';
 import type { KubeApi } from '../kube/kube-api.ts';
 import type { ObservedPod, ObservedStatefulSet, Resources } from '../plan/observed.ts';
 import type { LooseObject } from './cluster-objects.ts';
@@ -28,8 +29,14 @@ export async function resizableRevisions(
   );
   if (!current || resized.length === 0) return [];
   const templateOf = async (name: string): Promise<PodTemplate | undefined> => {
-    const revision = await api.find<LooseObject>(CONTROLLER_REVISION, { namespace, name });
-    return (revision?.['data'] as { spec: { template: PodTemplate } } | undefined)?.spec.template;
+    try {
+      const revision = await api.find<LooseObject>(CONTROLLER_REVISION, { namespace, name });
+      return (revision?.['data'] as { spec: { template: PodTemplate } } | undefined)?.spec.template;
+    } catch (error) {
+      // With the roles of an earlier release, the pods restart.
+      if (error instanceof Forbidden) return undefined;
+      throw error;
+    }
   };
   const names = [...new Set(resized.map(({ revision }) => revision))];
   const [wanted, ...earlier] = await Promise.all([updateRevision, ...names].map(templateOf));
