@@ -14,7 +14,7 @@ const SCHEDULING_MS = 20_000;
 /** Time to create a pod, to attach its volume and to pull its image. */
 const CREATION_MS = 45_000;
 const STARTING = new Set(['ContainerCreating', 'PodInitializing']);
-const SCHEDULING = new Set(['Pending', 'Unschedulable']);
+const SCHEDULING = new Set(['Pending', 'Unschedulable', 'SchedulerError']);
 const REPLICA_CONTAINER = 'node';
 
 /** Exit codes of a replica: see `node/src/process/exit-codes.ts`. */
