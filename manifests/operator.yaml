@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/crd.yaml --filename manifests/operator.yaml
 #
-# sha256 of the chart's files: bf0125e7c62c531b5cdd66e5fee06175935fe4073705317e0078e3f26cb13e2e
+# sha256 of the chart's files: ffe7a2e7798ee2c9a1253ad560437938a19b3484665412f0f3a16471c5f3da45
 ---
 apiVersion: v1
 kind: Namespace

@@ -23,6 +23,8 @@ export class WorldNodes {
   volumeZones: string | undefined;
   /** A node that the operator's cached list lacks. */
   unlisted: string | undefined;
+  /** With 1, the pods have a required anti-affinity. */
+  podsPerNodeMax = Infinity;
   forbidden = false;
   /** Whether volumes are provisioned dynamically. */
   provisions = true;
@@ -38,6 +40,7 @@ export class WorldNodes {
       occupied.filter((node) => zoneOf(node) === zoneOf(name)).length;
     return [...this.byName]
       .flatMap(([name, { full }]) => (full === true || this.isDown(name) ? [] : [name]))
+      .filter((name) => occupied.filter((node) => node === name).length < this.podsPerNodeMax)
       .filter((name) => !this.localVolumes || name === (volumeNode ?? name))
       .filter((name) => this.volumeZones?.includes(zoneOf(name) ?? '') ?? true)
       .toSorted((left, right) => load(left) - load(right))[0];

@@ -162,6 +162,17 @@ story('claims change in place, and a change that is infeasible is named and undo
       await namespace.must('get', 'events', '--field-selector=reason=OutdatedPodDeleted'),
     ),
   );
+  await cluster.patch({ resources: { requests: { memory: '256Mi' }, ...SMALL } });
+  await cluster.healthy(MOVED_MS);
+  const asked = await namespace.must(
+    'get',
+    'pods',
+    '-l',
+    'paxoskv.dev/cluster=demo',
+    '-o',
+    'jsonpath={..spec.containers[0].resources.limits.memory}',
+  );
+  assert.equal(asked, '256Mi 256Mi 256Mi', 'the resize is withdrawn');
   await cluster.patch({ resources: { requests: { memory: '320Mi' }, limits: { memory: '320Mi' } } });
   await cluster.healthy(MOVED_MS);
   assert.deepEqual((await processes(cluster)).slice(0, 2), before.slice(0, 2), 'the other pods are resized');

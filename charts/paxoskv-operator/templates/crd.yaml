@@ -5060,8 +5060,8 @@ spec:
                         description: The UID of a claim.
                         type: string
                         maxLength: 64
-                    tooLargeClaims:
-                      description: The claims that remain to be replaced after a reduction of the size.
+                    otherSizeClaims:
+                      description: The claims that remain to be expanded or replaced after a change of the size.
                       type: array
                       maxItems: 64
                       x-kubernetes-list-type: atomic

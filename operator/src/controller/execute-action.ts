@@ -1,5 +1,12 @@
 /** Executes one action of the plan, at a replica or at the API server. */
-import { LEADER_ROLE, REVISION_LABEL, ROLE_LABEL, SERVING_LABEL, SPARE_LABEL } from '../desired/labels.ts';
+import {
+  LEADER_ROLE,
+  RESIZING_LABEL,
+  REVISION_LABEL,
+  ROLE_LABEL,
+  SERVING_LABEL,
+  SPARE_LABEL,
+} from '../desired/labels.ts';
 import { podHost } from '../desired/names.ts';
 import { PORTS } from '../desired/ports.ts';
 import type { Promotion } from '../desired/standby/replicator.ts';
@@ -115,7 +122,11 @@ async function perform(action: Exclude<Action, ShardAction>, context: ActionCont
     case 'labelSpare':
       return await labelPod(action.pod, { [SPARE_LABEL]: action.isSpare ? 'true' : null }, context);
     case 'labelRevision':
-      return await labelPod(action.pod, { [REVISION_LABEL]: action.revision }, context);
+      return await labelPod(
+        action.pod,
+        { [REVISION_LABEL]: action.revision, [RESIZING_LABEL]: null },
+        context,
+      );
     case 'annotateVolume':
       return await annotateVolume(action, context);
   }
@@ -142,10 +153,12 @@ async function annotateVolume(
 
 async function resizePod(
   { pod: { name, uid }, resources }: Extract<Action, { kind: 'resizePod' }>,
-  { api, cluster: { namespace }, refusedChanges }: ActionContext,
+  context: ActionContext,
 ): Promise<void> {
+  const { api, cluster, refusedChanges } = context;
+  await labelPod({ name, uid }, { [RESIZING_LABEL]: 'true' }, context);
   try {
-    await api.resize({ name, namespace }, CONTAINER, resources);
+    await api.resize({ name, namespace: cluster.namespace }, CONTAINER, resources);
   } catch (error) {
     if (!isRefusal(error) && !(error instanceof NotFound)) throw error;
     refusedChanges.note({ uid, field: 'resources', value: resources, message: error.message });

@@ -12,6 +12,7 @@ import type { ReplicaEndpoint } from '../replica-client/replica-client.ts';
 import {
   AWAIT_RESTORE_ANNOTATION,
   DETACH_COPY_ANNOTATION,
+  RECOVER_ANNOTATION,
   REPLACE_MEMBER_ANNOTATION,
 } from '../resource/annotations.ts';
 import { effectiveCluster } from '../resource/copied-spec.ts';
@@ -42,7 +43,6 @@ import { upgradeHoldOf } from '../plan/upgrade-hold.ts';
 import { type ClusterDependencies, type Basis, type Observation, desiredInput } from './observation.ts';
 
 const CLUSTER_ID_BYTES = 16;
-const RECOVER_ANNOTATION = 'paxoskv.dev/recover';
 
 export class LiveReader implements ClusterReader<Observation> {
   readonly #dependencies: ClusterDependencies;
@@ -101,8 +101,9 @@ export class LiveReader implements ClusterReader<Observation> {
     const memory = readMemorySettings(spec, objects);
     const holdsMemoryLimit = holdMemoryLimit({ memory, reports, status }) !== undefined;
     const planned = plannedSpec(cluster, sourceVolumeSize(dependencies.cached, cluster));
-    const claimSize = wantedStorage({ spec: planned, status, volumes, reports }).claim.size;
-    const basis = { cluster, objects, credentials, holdsMemoryLimit, claimSize };
+    const statefulSet = { claimTemplate: templateStorage(objects.statefulSet) };
+    const { claim } = wantedStorage({ spec: planned, status, volumes, reports, statefulSet });
+    const basis = { cluster, objects, credentials, holdsMemoryLimit, claimSize: claim.size };
     const gateways = await observeGateways(dependencies, cluster, reports, credentials.ofGateways);
     return {
       ...this.#contextOf(basis),

@@ -61,6 +61,7 @@ export function readVolume(cluster: string, claim: LooseObject): ObservedVolume 
     pending: readPendingClaim(claim),
     requested: requestedStorage(claim),
     ...ifGiven('capacity', status?.capacity?.storage),
+    ...ifGiven('growthState', growthStateOf(claim as ClaimFields)),
     ...ifGiven('infeasibility', infeasibilityOf(claim as ClaimFields)),
     ...ifGiven('modification', status?.modifyVolumeStatus?.status),
     clusterId: annotations[CLUSTER_ID_ANNOTATION],
@@ -96,6 +97,11 @@ function readPendingClaim(claim: LooseObject): ObservedVolume['pending'] {
     createdMs: Date.parse(creationTimestamp),
     replaceable: isGenerated && source === undefined,
   };
+}
+
+function growthStateOf({ status: { conditions = [] } = {} }: ClaimFields): string | undefined {
+  const found = conditions.findLast(({ type }) => /Resize(?:Error|Pending)$/.test(type));
+  return found && statusMessage(`${found.type}: ${found.message}`);
 }
 
 function infeasibilityOf({ spec, status = {} }: ClaimFields): string | undefined {

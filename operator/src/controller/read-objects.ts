@@ -1,5 +1,12 @@
 /** Converts objects of the API server to the observed state. */
-import { LEADER_ROLE, REVISION_LABEL, ROLE_LABEL, SERVING_LABEL, SPARE_LABEL } from '../desired/labels.ts';
+import {
+  LEADER_ROLE,
+  RESIZING_LABEL,
+  REVISION_LABEL,
+  ROLE_LABEL,
+  SERVING_LABEL,
+  SPARE_LABEL,
+} from '../desired/labels.ts';
 import { ORDERS_KEY } from '../desired/orders.ts';
 import {
   type ContainerFailure,
@@ -19,6 +26,8 @@ import { readVolume } from './read-claims.ts';
 export const CONTAINER = 'node';
 /** The container that runs before it, with the same resources. */
 export const INIT_CONTAINER = 'prepare';
+/** See `ObservedPod.revision`. */
+export const RESIZING_SUFFIX = '+resizing';
 
 interface PodStatus {
   readonly phase?: string;
@@ -74,7 +83,7 @@ function readPod(cluster: string, pod: LooseObject): ObservedPod | undefined {
     name: metadata.name,
     uid: metadata.uid,
     ordinal,
-    revision: metadata.labels?.[REVISION_LABEL] ?? '',
+    revision: revisionOf(pod),
     deleting: metadata.deletionTimestamp !== undefined,
     ...placementOf(pod),
     ...announcedNamespaceOf(pod),
@@ -118,6 +127,10 @@ export function replicaResources({ containers = [] }: PodSpec): Resources {
 /** In bytes, or Infinity without a limit. */
 export function memoryLimitOf({ limits }: Resources): number {
   return limits?.memory === undefined ? Infinity : bytesOf(limits.memory);
+}
+
+function revisionOf({ metadata: { labels = {} } }: LooseObject): string {
+  return `${labels[REVISION_LABEL] ?? ''}${RESIZING_LABEL in labels ? RESIZING_SUFFIX : ''}`;
 }
 
 function imageOf(pod: LooseObject): Pick<ObservedPod, 'image'> {

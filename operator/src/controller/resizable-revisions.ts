@@ -6,7 +6,13 @@ import type { KubeApi } from '../kube/kube-api.ts';
 import type { ObservedPod, ObservedStatefulSet, Resources } from '../plan/observed.ts';
 import type { LooseObject } from './cluster-objects.ts';
 import type { PodSpec } from './pod-specs.ts';
-import { CONTAINER, INIT_CONTAINER, memoryLimitOf, replicaResources } from './read-objects.ts';
+import {
+  CONTAINER,
+  INIT_CONTAINER,
+  memoryLimitOf,
+  replicaResources,
+  RESIZING_SUFFIX,
+} from './read-objects.ts';
 
 /** The init container has ended, so it needs no resize. */
 const RESIZED_CONTAINERS = new Set([CONTAINER, INIT_CONTAINER]);
@@ -15,7 +21,7 @@ export interface PodTemplate {
   readonly spec: PodSpec;
 }
 
-/** Reads the revisions only of the outdated pods that have received a higher limit than they started with. */
+/** Reads the revisions only of the outdated pods that were resized, and have the limit of the template. */
 export async function resizableRevisions(
   api: KubeApi,
   namespace: string,
@@ -25,7 +31,9 @@ export async function resizableRevisions(
   const limit = memoryLimitOf(resources);
   const resized = pods.filter(
     ({ revision, resources: own }) =>
-      revision !== updateRevision && own?.limit === limit && own.initialLimit < limit,
+      revision !== updateRevision &&
+      own?.limit === limit &&
+      (own.initialLimit < limit || revision.endsWith(RESIZING_SUFFIX)),
   );
   if (!current || resized.length === 0) return [];
   const templateOf = async (name: string): Promise<PodTemplate | undefined> => {
@@ -39,8 +47,12 @@ export async function resizableRevisions(
     }
   };
   const names = [...new Set(resized.map(({ revision }) => revision))];
-  const [wanted, ...earlier] = await Promise.all([updateRevision, ...names].map(templateOf));
-  return names.filter((_, index) => wanted && earlier[index] && isRaisedOnly(earlier[index], wanted));
+  const stored = names.map((name) => name.replace(RESIZING_SUFFIX, ''));
+  const [wanted, ...earlier] = await Promise.all([updateRevision, ...stored].map(templateOf));
+  return names.filter(
+    (_, index) =>
+      stored[index] === updateRevision || (wanted && earlier[index] && isRaisedOnly(earlier[index], wanted)),
+  );
 }
 
 /**

@@ -1,8 +1,10 @@
 /** Changes the storage in a simulated world with nodes. The simulated operator checks the safety rules. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { reportOf } from '../../testing/model-status.ts';
 import { Scene } from '../../testing/node-scene.ts';
 import { runStep } from '../../testing/scenario-steps.ts';
+import { NO_STATUS } from '../../testing/world.ts';
 import type { PlannedSpec } from '../plan/observed.ts';
 
 const GIB = 2 ** 30;
@@ -95,6 +97,75 @@ test('no member leaves while another one is down', async () => {
   assert.deepEqual(uids(scene), before);
 });
 
+const ELASTIC = { size: '10Gi', storageClassName: 'elastic' };
+
+test('a move takes neither the volume of a member that has diverged nor that of one that is down', async () => {
+  for (const finding of [{ divergence: { slot: 7, evidence: 'the digests differ' } }, {}]) {
+    const scene = await Scene.on('abcd');
+    const { world } = scene;
+    const pod = world.pods.get('demo-2') ?? assert.fail();
+    world.frozenReports.set(pod.uid, {
+      ...(reportOf(world, pod) ?? assert.fail()),
+      ready: false,
+      ...finding,
+    });
+    pod.frozen = true;
+    const before = world.volumeOf(pod);
+    runStep(world, { kind: 'storage', storage: ELASTIC });
+    await scene.run(100);
+    assert.equal(world.volumeOf(pod), before);
+    assert.match(scene.condition('Degraded'), /^True/);
+  }
+});
+
+test('after a recovery, a move waits until the user has removed the annotation', async () => {
+  const scene = await Scene.on('abcd');
+  const { world } = scene;
+  runStep(world, { kind: 'storage', storage: ELASTIC });
+  await scene.run(ROUNDS_MAX, () => world.pods.has('demo-3'));
+  for (const ordinal of [0, 1]) {
+    world.volumes.delete(`data-demo-${ordinal}`);
+    world.pods.delete(`demo-${ordinal}`);
+  }
+  await scene.run(20);
+  const survivor = world.volumeOf({ ordinal: 2 });
+  world.recover = 'demo=demo-2';
+  await scene.run(150);
+  assert.equal(world.volumeOf({ ordinal: 2 }), survivor);
+  assert.match(scene.condition('Stalled'), /^True MovingVolumes: .*recovery has set aside/);
+  world.recover = undefined;
+  await settle(scene);
+  assert.deepEqual(claims(scene), Array(3).fill('10Gi elastic'));
+});
+
+test('a spare that finds no node makes way for each member that the user replaces', async () => {
+  const scene = await Scene.on('abc');
+  const { world } = scene;
+  world.nodes.podsPerNodeMax = 1;
+  runStep(world, { kind: 'storage', storage: ELASTIC });
+  for (const ordinal of [0, 1, 2]) {
+    await scene.run(30);
+    runStep(world, { kind: 'replace', ordinal });
+    await scene.run(40);
+  }
+  await settle(scene);
+  assert.deepEqual(
+    claims(scene).filter((claim) => claim !== '10Gi elastic'),
+    [],
+  );
+  scene.assertHealthyOn('abc');
+});
+
+test('a resource that loses its status during a move keeps its voters, and names the remaining claims', async () => {
+  const scene = await Scene.on('abc');
+  const { world } = scene;
+  runStep(world, { kind: 'storage', storage: ELASTIC });
+  await scene.run(ROUNDS_MAX, () => [...world.volumes.values()].some(({ deleting }) => deleting));
+  world.status = NO_STATUS;
+  await settle(scene);
+  assert.match(scene.condition('StorageReady'), /has another StorageClass than "elastic"/);
+});
+
 test('claims that are created together with an edit have the new size', async () => {
   const scene = await Scene.on('abc', 1);
   runStep(scene.world, { kind: 'scale', replicas: 3 });
@@ -146,6 +217,18 @@ test('new claims take the expanded size, also in a new resource, until an edit l
     await edit(scene, { ...storage, storageClassName: 'elastic' });
     assert.deepEqual(claims(scene), Array(5).fill(`${size} elastic`));
   }
+});
+
+test('an expansion outlasts both maxSize and the status', async () => {
+  const scene = await elastic('1Ti');
+  const { world } = scene;
+  world.dataBytes = 2.5 * GIB;
+  await settle(scene);
+  world.dataBytes = 0;
+  await edit(scene, ELASTIC);
+  world.status = NO_STATUS;
+  await settle(scene);
+  assert.deepEqual(claims(scene), Array(3).fill('20Gi elastic'));
 });
 
 test('volumes shrink only when the data fits, and a new claim keeps the old size until then', async () => {

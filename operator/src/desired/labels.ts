@@ -7,6 +7,8 @@ export const SERVING_LABEL = 'paxoskv.dev/serving';
 export const SERVING = { [SERVING_LABEL]: 'true' } as const;
 /** On the additional pod that lets the others move to new volumes. */
 export const SPARE_LABEL = 'paxoskv.dev/spare';
+/** On a pod that the operator is resizing. It is then outdated, even if the user reverts the spec. */
+export const RESIZING_LABEL = 'paxoskv.dev/resizing';
 /** Set by the StatefulSet. The value names the ControllerRevision with the pod's template. */
 export const REVISION_LABEL = 'controller-revision-hash';
 /** Set on the generated Secret of a user. The value is the user name. */

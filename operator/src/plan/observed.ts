@@ -82,7 +82,7 @@ export interface ContainerFailure {
 
 export interface ObservedPod extends ObjectIdentity {
   readonly ordinal: number;
-  /** Its label `controller-revision-hash`. */
+  /** Its label `controller-revision-hash`. During a resize, it has a suffix, and so matches no template. */
   readonly revision: string;
   /** It has a deletion timestamp. */
   readonly deleting: boolean;
@@ -279,6 +279,8 @@ export interface ObservedVolume extends ObjectIdentity {
   readonly requested: RequestedStorage;
   /** The size of its volume, once it is bound. */
   readonly capacity?: string | undefined;
+  /** The last error of its expansion, or what that waits for. */
+  readonly growthState?: string | undefined;
   /** Why the storage will never provide the requested size. */
   readonly infeasibility?: string | undefined;
   /** The state of an unfinished change of its VolumeAttributesClass, such as `InProgress` or `Infeasible`. */

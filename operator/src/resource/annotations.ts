@@ -20,3 +20,5 @@ export const RESTORE_SHARD_ANNOTATION = 'paxoskv.dev/restore-shard';
 
 /** On a copy from another namespace, the name of its own namespace makes it an independent cluster. */
 export const DETACH_COPY_ANNOTATION = 'paxoskv.dev/detach-copy';
+/** Names the surviving pods from which a cluster that has lost its quorum is recovered. */
+export const RECOVER_ANNOTATION = 'paxoskv.dev/recover';

@@ -19,7 +19,7 @@ export function splitSourceAccess(input: DesiredStateInput, { source }: SplitSpe
   const metadata = { ...input.metadata, name: shardName(root, source) };
   const tls = input.tls.clients;
   return {
-    options: [`--primary=${adminEndpoints({ ...input, metadata })}`],
+    options: [`--primary=${adminEndpoints({ spec: input.spec, metadata })}`],
     mounts: [
       secretMount('source-secret', clusterSecretName(root), { 'primary-secret-file': CLUSTER_SECRET_KEY }),
       ...(tls === undefined ? [] : [secretMount('source-tls', tls.secretName, TLS_FILES)]),

@@ -3,7 +3,7 @@ import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 import { type ObservedVolume, podName, refusalOfChange } from '../observed.ts';
 import { storageText } from '../storage/claim-template.ts';
-import { growthRefusal, isInfeasible, isTooSmall, whyOutdated } from '../storage/claims.ts';
+import { growthRefusal, infeasibleText, isInfeasible, isTooSmall, whyOutdated } from '../storage/claims.ts';
 import { lastingReplicas } from '../storage/move-volumes.ts';
 import { postponeShrinking } from '../storage/wanted-storage.ts';
 
@@ -21,11 +21,17 @@ export function storageReady(state: ClusterState): Condition {
   });
   const fault = moveProgress(state) ?? faults.find(Boolean) ?? postponeShrinking(storage);
   if (fault !== undefined) return { type, status: 'False', reason: fault.reason, message: fault.message };
+  const { storageClassName } = storage.claim;
+  const other = observed.volumes.find(({ requested }) => requested.storageClassName !== storageClassName);
+  const remark =
+    storageClassName === undefined || other === undefined
+      ? ''
+      : `. ${other.name} has another StorageClass than "${storageClassName}", and keeps it until you set that field again or replace its member`;
   return {
     type,
     status: 'True',
     reason: 'AllVolumesBound',
-    message: 'all volumes are bound and large enough',
+    message: `all volumes are bound and large enough${remark}`,
   };
 }
 
@@ -45,26 +51,28 @@ function moveProgress({ observed, view, storage }: ClusterState): Fault | undefi
   const infeasible = outdated.find((volume) => isInfeasible(volume, storage));
   const example = infeasible ?? outdated[0];
   const cause = example === undefined ? '' : `. ${example.name} ${whyOutdated(example, storage, observed)}`;
+  const pending = observed.volumes.find(({ ordinal, pending: is }) => ordinal <= count && is !== undefined);
+  const wait = pending === undefined ? '' : `. ${pendingText(pending)}`;
   return {
     reason: infeasible === undefined ? 'MovingVolumes' : 'VolumeGrowthInfeasible',
-    message: `${moved.length} of ${count} replicas have moved to volumes of ${storageText(storage.claim)}, with ${podName(observed.name, count)} as a spare${cause}`,
+    message: `${moved.length} of ${count} replicas have moved to volumes of ${storageText(storage.claim)}, with ${podName(observed.name, count)} as a spare${cause}${wait}`,
   };
 }
 
 function faultOf(volume: ObservedVolume, { observed, storage }: ClusterState): Fault | undefined {
-  const { name, uid, requested, capacity, modification } = volume;
+  const { name, uid, requested, capacity, growthState, modification } = volume;
   const { size, volumeAttributesClassName: value } = storage.claim;
   if (volume.deleting) return { reason: 'VolumeDeleting', message: `${name} is being deleted` };
   if (!volume.bound) return { reason: 'VolumePending', message: pendingText(volume) };
+  if (isInfeasible(volume, storage))
+    return { reason: 'VolumeGrowthInfeasible', message: `${name} ${infeasibleText(volume)}` };
   const why = whyOutdated(volume, storage, observed);
-  if (why !== undefined) {
-    const reason = isInfeasible(volume, storage) ? 'VolumeGrowthInfeasible' : 'MovingVolumes';
-    return { reason, message: `${name} ${why}` };
-  }
+  if (why !== undefined) return { reason: 'MovingVolumes', message: `${name} ${why}` };
   if (isTooSmall(volume, storage)) {
     const refusal = growthRefusal(volume, storage, observed);
+    const detail = growthState === undefined ? '' : ` (${growthState})`;
     return refusal === undefined
-      ? { reason: 'VolumeResizing', message: `${name} has ${capacity} of ${size}` }
+      ? { reason: 'VolumeResizing', message: `${name} has ${capacity} of ${size}${detail}` }
       : { reason: 'VolumeTooSmall', message: `${name} cannot grow to ${size}: ${refusal}` };
   }
   if (value === undefined || (requested.volumeAttributesClassName === value && modification === undefined))

@@ -36,7 +36,7 @@ test('pods that also lack another change get their memory first, and then restar
 });
 
 test('a lower limit restarts the pods', () => {
-  assert.deepEqual(steps(raised({ asked: amounts('4Gi'), limit: 4 * GIB })), ['deletePod']);
+  assert.deepEqual(steps(raised({ asked: amounts('4Gi'), limit: 4 * GIB }, [])), ['deletePod']);
 });
 
 test('a resize that the API server or the kubelet refuses restarts the pods, and is named', () => {
@@ -51,6 +51,10 @@ test('a resize that the API server or the kubelet refuses restarts the pods, and
 
 test('the obstacle of an earlier resize does not prevent a smaller one', () => {
   assert.deepEqual(steps(raised({ asked: amounts('1Ti'), obstacle: 'no room' })), Array(3).fill('resizePod'));
+});
+
+test('a resize that the user withdraws before it has taken effect is canceled', () => {
+  assert.deepEqual(steps(raised({ asked: amounts('1Ti'), limit: 2 * GIB })), Array(3).fill('resizePod'));
 });
 
 test('a resize that gets no answer restarts the pods after a minute of watching', () => {

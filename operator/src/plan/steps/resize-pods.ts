@@ -32,12 +32,12 @@ export function resizePods(observed: Observed): Step | undefined {
     };
   }
   const growing = outdated.filter(
-    (pod) => hasLessMemory(pod, resources) && resizeObstacle(pod, observed) === undefined,
+    (pod) => needsResize(pod, observed) && resizeObstacle(pod, observed) === undefined,
   );
   if (growing.length === 0) return undefined;
   return {
     reason: 'ResizingPods',
-    message: `raising the memory limit of ${namesOf(growing)} to ${memory}`,
+    message: `setting the memory limit of ${namesOf(growing)} to ${memory}`,
     actions: growing
       .filter((pod) => !asksFor(pod, resources))
       .map(({ name, uid }): Action => ({ kind: 'resizePod', pod: { name, uid }, resources })),
@@ -48,7 +48,7 @@ export function resizePods(observed: Observed): Step | undefined {
 export function resizeObstacle(pod: ObservedPod, observed: Observed): string | undefined {
   const { statefulSet, status, watchedSinceMs = 0, nowMs } = observed;
   const { resources = {} } = statefulSet ?? {};
-  if (!hasLessMemory(pod, resources)) return undefined;
+  if (!needsResize(pod, observed)) return undefined;
   const updated = status.conditions.find(({ type }) => type === 'MembersUpdated');
   const isOverdue =
     updated?.status === 'False' &&
@@ -61,8 +61,14 @@ export function resizeObstacle(pod: ObservedPod, observed: Observed): string | u
   );
 }
 
-function hasLessMemory({ resources: own }: ObservedPod, { limits }: Resources): boolean {
-  return own !== undefined && limits?.memory !== undefined && own.limit < bytesOf(limits.memory);
+/** A pod that has the right limit may still ask for a higher one, which the user has withdrawn. */
+function needsResize(pod: ObservedPod, { statefulSet }: Observed): boolean {
+  const { resources = {}, resizableRevisions = [] } = statefulSet ?? {};
+  if (pod.resources === undefined || resources.limits?.memory === undefined) return false;
+  return (
+    pod.resources.limit < bytesOf(resources.limits.memory) ||
+    (resizableRevisions.includes(pod.revision) && !asksFor(pod, resources))
+  );
 }
 
 /** The pod may have further amounts, such as the defaults of a LimitRange. */

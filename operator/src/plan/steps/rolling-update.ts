@@ -7,6 +7,7 @@ import type { Action, DeletionReason, Step } from '../decision.ts';
 import type { Observed, ObservedPod } from '../observed.ts';
 import type { QuorumFinding } from '../quorum.ts';
 import { type ClusterView, type Member, mayRestart, memberName } from '../cluster-view.ts';
+import { lastingReplicas } from '../storage/move-volumes.ts';
 import { isUnjoined } from './bootstrap.ts';
 import { resizeObstacle } from './resize-pods.ts';
 import { TRANSFERS_MAX } from './scale-down.ts';
@@ -102,7 +103,7 @@ function rollServing(
   const obstacle = resizeObstacle(pod, observed);
   const message = `restarting ${pod.name}, which is outdated${obstacle === undefined ? '' : ` and cannot be resized in place: ${obstacle}`}`;
   if (member === undefined || !member.voter) return restart(pod, 'Outdated', message);
-  if (view.voters.length === 1 && observed.spec.replicas === 1) {
+  if (view.voters.length === 1 && lastingReplicas(observed) === 1) {
     const warning = `restarting ${pod.name}, the only replica: the cluster is unavailable until it is ready`;
     return {
       ...restart(pod, 'Outdated', message),

@@ -29,6 +29,8 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
       actions: [],
     };
   }
+  // A lower ordinal still lacks its voter, as after an interrupted move to new volumes.
+  if (top.voter && top.caughtUp && view.voters.length <= replicas) return undefined;
   return removeMember(top, observed, view);
 }
 

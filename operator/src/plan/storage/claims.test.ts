@@ -56,11 +56,23 @@ test('an infeasible expansion is undone or reduced by one edit', () => {
     const observed = cluster({ size }, INFEASIBLE);
     return outcome({
       ...observed,
-      status: { ...observed.status, storage: { size: '1Pi', specSize: '1Pi' } },
+      status: {
+        ...observed.status,
+        storage: { size: '1Pi', specSize: '1Pi', otherSizeClaims: ['volume-0'] },
+      },
     });
   };
   assert.partialDeepStrictEqual(after('20Gi'), { changes: ['20Gi'], moves: false });
   assert.match(after('10Gi').condition, /^AllVolumesBound/);
+});
+
+test('a claim that was too small from the start is reported, and stays', () => {
+  const message = 'only dynamically provisioned pvc can be resized';
+  const refusedChanges = [{ uid: 'volume-0', field: 'size', value: '10Gi', message }] as const;
+  const own = cluster({ size: '10Gi' }, { requested: { size: '8Gi' }, capacity: '8Gi' });
+  const { moves, condition } = outcome({ ...own, refusedChanges });
+  assert.ok(!moves);
+  assert.match(condition, /^VolumeTooSmall/);
 });
 
 test('a VolumeAttributesClass is changed in place, and its state is reported', () => {

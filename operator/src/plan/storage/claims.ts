@@ -22,31 +22,47 @@ export interface Storage extends WantedStorage {
  */
 export function editedClaims(
   { status, statefulSet, volumes }: Observed,
-  { size, storageClassName }: RequestedStorage,
-): Pick<StorageStatus, 'otherClassClaims' | 'tooLargeClaims'> {
+  wanted: WantedStorage,
+): Pick<StorageStatus, 'otherClassClaims' | 'otherSizeClaims'> {
+  const { size, storageClassName } = wanted.claim;
   // The StatefulSet creates claims from its old template until it is replaced.
   const earlier = [status.storage, statefulSet?.claimTemplate?.asked].filter((each) => each !== undefined);
   const select = (
-    last: readonly string[] = [],
-    isEdit: boolean,
     differs: (claim: ObservedVolume) => boolean,
-  ) =>
-    volumes.filter((claim) => (isEdit || last.includes(claim.uid)) && differs(claim)).map(({ uid }) => uid);
+    isEdit: (before: RequestedStorage) => boolean,
+    last: readonly string[] = [],
+  ): string[] =>
+    volumes
+      .filter((claim) => (earlier.some(isEdit) || last.includes(claim.uid)) && differs(claim))
+      .map(({ uid }) => uid);
+  const last = status.storage;
   const otherClassClaims = select(
-    status.storage?.otherClassClaims,
-    earlier.some((each) => each.storageClassName !== storageClassName),
     // The name of the default class is unknown, so removing the field moves nothing.
     ({ requested }) => storageClassName !== undefined && requested.storageClassName !== storageClassName,
+    (before) => before.storageClassName !== storageClassName,
+    last?.otherClassClaims,
   );
-  const tooLargeClaims = select(
-    status.storage?.tooLargeClaims,
-    earlier.some((each) => isLess(size, each.size)),
-    (claim) => isLess(size, claim.infeasibility === undefined ? claim.requested.size : sizeOf(claim)),
-  );
+  const otherSizeClaims = [
+    ...select(
+      (claim) => isTooLarge(claim, wanted),
+      (before) => isLess(size, before.size),
+      last?.otherSizeClaims,
+    ),
+    ...select(
+      (claim) => isTooSmall(claim, wanted),
+      (before) => isLess(before.size, size),
+      last?.otherSizeClaims,
+    ),
+  ];
   return {
     ...(otherClassClaims.length > 0 && { otherClassClaims }),
-    ...(tooLargeClaims.length > 0 && { tooLargeClaims }),
+    ...(otherSizeClaims.length > 0 && { otherSizeClaims: [...new Set(otherSizeClaims)] }),
   };
+}
+
+/** A request that the storage will never fulfill does not count. */
+function isTooLarge(volume: ObservedVolume, { claim }: WantedStorage): boolean {
+  return isLess(claim.size, volume.infeasibility === undefined ? volume.requested.size : sizeOf(volume));
 }
 
 export function isTooSmall({ capacity }: ObservedVolume, { claim }: WantedStorage): boolean {
@@ -71,6 +87,10 @@ export function isInfeasible(volume: ObservedVolume, storage: WantedStorage): bo
   );
 }
 
+export function infeasibleText({ requested, infeasibility }: ObservedVolume): string {
+  return `cannot grow to ${requested.size}, because the storage has declared that infeasible (${infeasibility})`;
+}
+
 /** Returns why the claim must be replaced, as the text that follows its name. */
 export function whyOutdated(
   volume: ObservedVolume,
@@ -82,10 +102,9 @@ export function whyOutdated(
   if (!bound) return undefined;
   if (storage.status.otherClassClaims?.includes(uid) === true)
     return `has the StorageClass "${requested.storageClassName ?? ''}" instead of "${storageClassName}"`;
-  if (storage.status.tooLargeClaims?.includes(uid) === true)
-    return `has ${requested.size} instead of ${size}`;
-  if (isInfeasible(volume, storage))
-    return `cannot grow to ${size}, because the storage has declared that infeasible (${volume.infeasibility})`;
+  if (storage.status.otherSizeClaims?.includes(uid) !== true) return undefined;
+  if (isTooLarge(volume, storage)) return `has ${requested.size} instead of ${size}`;
+  if (isInfeasible(volume, storage)) return infeasibleText(volume);
   return isTooSmall(volume, storage) && NOT_EXPANDABLE.test(growthRefusal(volume, storage, observed) ?? '')
     ? `has ${volume.capacity} instead of ${size}, and cannot be expanded`
     : undefined;

@@ -9,9 +9,12 @@
  * No claim of a member is deleted, so the old volumes need not be retained. The spec may change at any step.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { RECOVER_ANNOTATION } from '../../resource/annotations.ts';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 import type { ClusterView, Member } from '../cluster-view.ts';
 import type { Action, Step } from '../decision.ts';
 import { type Observed, type ObservedVolume, podName } from '../observed.ts';
+import { hasDiverged } from '../replacement/unreachable.ts';
 import { removeMember } from '../steps/scale-down.ts';
 import { isTemplateOutdated } from './claim-template.ts';
 import { awaitsGrowth, editedClaims, type Storage, whyOutdated } from './claims.ts';
@@ -37,7 +40,7 @@ export function storageOf(observed: Observed, view: ClusterView | undefined): St
     size,
     specSize: wanted.specSize,
     ...(storageClassName !== undefined && { storageClassName }),
-    ...editedClaims(observed, wanted.claim),
+    ...editedClaims(observed, wanted),
   };
   const storage = { ...wanted, status };
   return needsSpare(observed, view, storage) ? { ...wanted, status: { ...status, moving: true } } : storage;
@@ -47,6 +50,11 @@ function needsSpare(observed: Observed, view: ClusterView | undefined, storage: 
   const isMoving = observed.status.storage?.moving === true;
   if (view === undefined) return isMoving;
   const count = lastingReplicas(observed);
+  // A spare that finds no node must not take the node of a member that is being replaced.
+  const isReplacing =
+    observed.status.replacement?.phase === 'Running' ||
+    view.members.some(({ id }) => id === observed.replaceRequest);
+  if (isReplacing && count > 1 && view.members.every(({ ordinal }) => ordinal !== count)) return false;
   const volumes = observed.volumes.filter(({ ordinal }) => ordinal < count);
   const outdated = volumes.filter((volume) => whyOutdated(volume, storage, observed) !== undefined);
   if (outdated.some(({ ordinal }) => view.voters.some((voter) => voter.ordinal === ordinal))) return true;
@@ -82,6 +90,10 @@ export function leavingOrdinals(
 
 /** The view must be settled. */
 export function moveVolumes(observed: Observed, view: ClusterView, storage: Storage): Step | undefined {
+  if (observed.recover !== undefined && storage.status.moving === true) {
+    const message = `the move to new volumes would delete the directories that the recovery has set aside. Copy what you need from them, then run "${kubectlCommand(observed, 'annotate', 'paxoscluster', observed.name, `${RECOVER_ANNOTATION}-`)}"`;
+    return { ...step(message), needsPerson: true };
+  }
   if (!mayMove(observed, storage)) return undefined;
   const outdated = outdatedClaims(observed, storage);
   const learner = view.learners.find(({ ordinal }) => outdated.some((claim) => claim.ordinal === ordinal));
@@ -98,6 +110,7 @@ function mayMove(observed: Observed, storage: Storage): boolean {
     observed.statefulSet !== undefined &&
     !isTemplateOutdated(observed.statefulSet.claimTemplate, storage.claim) &&
     observed.status.replacement?.phase !== 'Running' &&
+    observed.recover === undefined &&
     isDeepStrictEqual(observed.status.storage, storage.status)
   );
 }
@@ -109,7 +122,10 @@ function outdatedClaims(observed: Observed, storage: Storage): ObservedVolume[] 
   );
 }
 
-/** A voter leaves only while all others, including the spare, have caught up. The leader is last. */
+/**
+ * A voter leaves only while all others, including the spare, have caught up. The leader is last. A voter that
+ * is down or has other data is left to `replace-member.ts`, which retains its volume.
+ */
 function nextToLeave(observed: Observed, view: ClusterView, storage: Storage): Member | undefined {
   if (observed.status.storage?.moving !== true || !mayMove(observed, storage)) return undefined;
   const count = lastingReplicas(observed);
@@ -120,6 +136,7 @@ function nextToLeave(observed: Observed, view: ClusterView, storage: Storage): M
   return outdatedClaims(observed, storage)
     .filter(({ ordinal }) => ordinal < count)
     .flatMap(({ ordinal }) => view.voters.filter((voter) => voter.ordinal === ordinal))
+    .filter((voter) => voter.connected && !hasDiverged(voter, observed))
     .toSorted((left, right) => Number(left.leads) - Number(right.leads))
     .find((member) => view.voters.filter((other) => other !== member && isSound(other)).length >= count);
 }
@@ -143,15 +160,18 @@ function renewVolume(
       event: { type: 'Normal', reason: 'ClaimDeleted', message },
     };
   }
-  // The StatefulSet creates a claim only together with a pod.
-  if (pod === undefined || pod.deleting || (claim === undefined && pod.node !== undefined))
+  // If its node has died, no kubelet completes the deletion. No other pod can get the old volume.
+  const forces = claim !== undefined && observed.nowMs > (pod?.deletionDeadlineMs ?? Infinity);
+  if (pod === undefined || (pod.deleting && !forces) || (claim === undefined && pod.node !== undefined))
     return claim && step(`waiting until the old claim of ${name} is gone`);
   if (claim === undefined && observed.status.storage?.moving !== true) return undefined;
+  // The StatefulSet creates a claim only together with a pod.
   return step(`deleting ${name}, so that it starts on a new volume`, {
     kind: 'deletePod',
     pod: { name, uid: pod.uid },
     why: 'Replacement',
     evicts: false,
+    forces,
   });
 }
 

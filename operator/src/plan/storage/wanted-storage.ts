@@ -4,7 +4,7 @@
  */
 import { quotaOfVolume } from '../../../../node/lib/volume-quota.ts';
 import { bytesOf, roundedQuantity } from '../../resource/quantity.ts';
-import type { RequestedStorage } from '../../resource/spec/storage.ts';
+import type { RequestedStorage, TemplateStorage } from '../../resource/spec/storage.ts';
 import type { PlannedEvent, Step } from '../decision.ts';
 import type { Observed, ObservedVolume, RecordedStatus } from '../observed.ts';
 
@@ -18,7 +18,9 @@ const FITTING_SHARE = 0.9;
 const SMALL_VOLUME_SHARE = 1 / 16;
 const MIB = 1024 * 1024;
 
-export type StorageEvidence = Pick<Observed, 'spec' | 'status' | 'volumes' | 'reports'>;
+export interface StorageEvidence extends Pick<Observed, 'spec' | 'status' | 'volumes' | 'reports'> {
+  readonly statefulSet: { readonly claimTemplate?: TemplateStorage | undefined } | undefined;
+}
 
 export interface WantedStorage {
   readonly claim: RequestedStorage;
@@ -31,9 +33,11 @@ export interface WantedStorage {
 export function wantedStorage(evidence: StorageEvidence): WantedStorage {
   const { maxSize, ...ofSpec } = evidence.spec.storage;
   const present = smallestMemberSize(evidence.volumes);
+  // A resource that has lost its status, or was created over retained volumes, has forgotten their expansion.
+  const mayHaveGrown =
+    maxSize !== undefined || isLess(ofSpec.size, evidence.statefulSet?.claimTemplate?.asked.size ?? '0');
   const last = evidence.status.storage ?? {
-    // A resource that is created over retained or restored volumes has forgotten their expansion.
-    size: (maxSize && (present ?? evidence.spec.inheritedSize)) ?? ofSpec.size,
+    size: (mayHaveGrown ? (present ?? evidence.spec.inheritedSize) : undefined) ?? ofSpec.size,
     specSize: ofSpec.size,
   };
   const isLowered = isLess(ofSpec.size, last.specSize);

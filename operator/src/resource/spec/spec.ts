@@ -75,7 +75,7 @@ export const SPEC = record(
       record('How a new image or other changes are rolled out to the pods.', {
         type: defaulted(
           choice(
-            'LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.',
+            'LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete restarts a pod only when you delete it.',
             ['LeaderLast', 'OnDelete'],
           ),
           'LeaderLast',

@@ -23,7 +23,7 @@ export const STORAGE_STATUS = record('The volumes of the replicas.', {
   specSize: required(quantity('The last spec.storage.size that took effect.')),
   storageClassName: optional(text('The last spec.storage.storageClassName.', { charactersMax: 253 })),
   otherClassClaims: claims('The claims that remain to be replaced after a change of the StorageClass.'),
-  tooLargeClaims: claims('The claims that remain to be replaced after a reduction of the size.'),
+  otherSizeClaims: claims('The claims that remain to be expanded or replaced after a change of the size.'),
   moving: optional(boolean('True while a spare replica lets the others move to new volumes.')),
 });
 
