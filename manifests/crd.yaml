@@ -1389,7 +1389,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
@@ -1519,7 +1519,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       type: object
@@ -1642,7 +1642,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       type: object
@@ -1790,21 +1790,18 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                     resources:
-                      description: Resource requests and limits of each gateway.
+                      description: Resource requests and limits of each gateway. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1815,7 +1812,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1826,17 +1822,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1847,7 +1840,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1891,15 +1883,13 @@ spec:
                       minimum: 0
                       maximum: 3600
                     pod:
-                      description: Additions to the pods of the gateways.
+                      description: Additions to the pods of the gateways. It has the same fields as spec.pod.
                       type: object
                       properties:
                         labels:
-                          description: Additional labels.
                           type: object
                           maxProperties: 32
                           additionalProperties:
-                            description: A label value.
                             type: string
                             maxLength: 63
                             x-kubernetes-validations:
@@ -1911,11 +1901,9 @@ spec:
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                               message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                         annotations:
-                          description: Additional annotations.
                           type: object
                           maxProperties: 32
                           additionalProperties:
-                            description: Any text.
                             type: string
                             maxLength: 4096
                           x-kubernetes-validations:
@@ -1924,21 +1912,18 @@ spec:
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                               message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                         env:
-                          description: Additional environment variables.
                           type: array
                           maxItems: 32
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
                           items:
-                            description: One variable.
                             type: object
                             required:
                               - name
                               - value
                             properties:
                               name:
-                                description: The name of the variable.
                                 type: string
                                 maxLength: 128
                                 x-kubernetes-validations:
@@ -1947,7 +1932,6 @@ spec:
                                   - rule: self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')
                                     message: 'must not be POD_NAME or begin with PAXOSCTL_, because the operator sets these variables: choose another name'
                               value:
-                                description: The value of the variable.
                                 type: string
                                 maxLength: 4096
                     externalService:
@@ -2035,7 +2019,7 @@ spec:
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                           x-kubernetes-validations:
                             - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                               optionalOldSelf: true
                         allowWithoutTls:
                           description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
@@ -2254,7 +2238,7 @@ spec:
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
                         - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     monitors:
                       description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
@@ -2262,11 +2246,10 @@ spec:
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       items:
-                        description: Pods selected by label, or an IP range.
+                        description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                         type: object
                         properties:
                           podSelector:
-                            description: Selects objects by their labels. An empty selector matches all.
                             type: object
                             properties:
                               matchLabels:
@@ -2313,7 +2296,6 @@ spec:
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           namespaceSelector:
-                            description: Selects objects by their labels. An empty selector matches all.
                             type: object
                             properties:
                               matchLabels:
@@ -2360,25 +2342,21 @@ spec:
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           ipBlock:
-                            description: An IP range.
                             type: object
                             required:
                               - cidr
                             properties:
                               cidr:
-                                description: The range.
                                 type: string
                                 maxLength: 43
                                 x-kubernetes-validations:
                                   - rule: isCIDR(self)
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               except:
-                                description: Excluded ranges.
                                 type: array
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
-                                  description: A range.
                                   type: string
                                   maxLength: 43
                                   x-kubernetes-validations:
@@ -2389,7 +2367,7 @@ spec:
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
                         - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                   default:
                     enabled: true
@@ -3514,21 +3492,18 @@ spec:
                       maximum: 3650
                       default: 7
                     resources:
-                      description: Resource requests and limits of the archiver, the pod that stores the backups and the log.
+                      description: Resource requests and limits of the archiver, the pod that stores the backups and the log. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3539,7 +3514,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3550,17 +3524,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3571,7 +3542,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4134,11 +4104,10 @@ spec:
                           maxItems: 16
                           x-kubernetes-list-type: atomic
                           items:
-                            description: Pods selected by label, or an IP range.
+                            description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                             type: object
                             properties:
                               podSelector:
-                                description: Selects objects by their labels. An empty selector matches all.
                                 type: object
                                 properties:
                                   matchLabels:
@@ -4185,7 +4154,6 @@ spec:
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                           fieldPath: .values
                               namespaceSelector:
-                                description: Selects objects by their labels. An empty selector matches all.
                                 type: object
                                 properties:
                                   matchLabels:
@@ -4232,25 +4200,21 @@ spec:
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                           fieldPath: .values
                               ipBlock:
-                                description: An IP range.
                                 type: object
                                 required:
                                   - cidr
                                 properties:
                                   cidr:
-                                    description: The range.
                                     type: string
                                     maxLength: 43
                                     x-kubernetes-validations:
                                       - rule: isCIDR(self)
                                         message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                                   except:
-                                    description: Excluded ranges.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
                                     items:
-                                      description: A range.
                                       type: string
                                       maxLength: 43
                                       x-kubernetes-validations:
@@ -4261,7 +4225,7 @@ spec:
                                 message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                           x-kubernetes-validations:
                             - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                               optionalOldSelf: true
                         service:
                           description: Settings of the Service <name>-replication.
@@ -4347,7 +4311,7 @@ spec:
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               x-kubernetes-validations:
                                 - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                                  message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                                  message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                                   optionalOldSelf: true
                           x-kubernetes-validations:
                             - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
@@ -4363,21 +4327,18 @@ spec:
                               message: must be absent unless the type is LoadBalancer
                               fieldPath: .loadBalancerSourceRanges
                     resources:
-                      description: Resource requests and limits of the replicator, the pod that copies the log.
+                      description: Resource requests and limits of the replicator, the pod that copies the log. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4388,7 +4349,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4399,17 +4359,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4420,7 +4377,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -5615,21 +5571,18 @@ spec:
                             type: string
                             maxLength: 1024
                     ownBackup:
-                      description: The archive of shard 0 alone.
+                      description: The archive of shard 0 alone. It has the same fields as status.backup.
                       type: object
                       properties:
                         destination:
-                          description: The URL of the archive, or its directory in the archiver's pod.
                           type: string
                           maxLength: 1024
                         backups:
-                          description: The number of backups.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 9007199254740991
                         lastBackup:
-                          description: The newest backup that was written and verified.
                           type: object
                           required:
                             - name
@@ -5637,27 +5590,22 @@ spec:
                             - bytes
                           properties:
                             name:
-                              description: The name of the backup in the archive.
                               type: string
                               maxLength: 1024
                             time:
-                              description: The point in time that the backup captures.
                               type: string
                               format: date-time
                               maxLength: 40
                             bytes:
-                              description: The size of the backup.
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 9007199254740991
                         nextBackupAt:
-                          description: When the next backup is due.
                           type: string
                           format: date-time
                           maxLength: 40
                         running:
-                          description: The backup in progress.
                           type: object
                           required:
                             - startedAt
@@ -5666,57 +5614,47 @@ spec:
                             - bytes
                           properties:
                             startedAt:
-                              description: When the backup started.
                               type: string
                               format: date-time
                               maxLength: 40
                             phase:
-                              description: The current phase. A backup is first written, and then read back to verify it.
                               type: string
                               enum:
                                 - Writing
                                 - Verifying
                             percent:
-                              description: The progress of this phase, in steps of 10%.
                               type: integer
                               format: int32
                               minimum: 0
                               maximum: 100
                             bytes:
-                              description: The bytes processed in this phase, as of the last 10% step.
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 9007199254740991
                         restorableFrom:
-                          description: The start of the period that can be restored. The period ends at restorableUntil.
                           type: string
                           format: date-time
                           maxLength: 40
                         restorableUntil:
-                          description: The latest point in time known to be restorable. It may lag the archive by up to five minutes.
                           type: string
                           format: date-time
                           maxLength: 40
                         gaps:
-                          description: The number of gaps in the archived log before restorableFrom.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 9007199254740991
                         request:
-                          description: The last backup requested with the annotation paxoskv.dev/backup.
                           type: object
                           required:
                             - id
                             - phase
                           properties:
                             id:
-                              description: The annotation's value, possibly truncated.
                               type: string
                               maxLength: 64
                             phase:
-                              description: The state of the request. A failed backup is retried.
                               type: string
                               enum:
                                 - Pending
@@ -5724,11 +5662,9 @@ spec:
                                 - Completed
                                 - Failed
                             backup:
-                              description: The name of the backup, once the phase is Completed.
                               type: string
                               maxLength: 1024
                             message:
-                              description: A human-readable message.
                               type: string
                               maxLength: 1024
                     countedAt:

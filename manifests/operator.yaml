@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/crd.yaml --filename manifests/operator.yaml
 #
-# sha256 of the chart's files: 5857dc5ae0fd2c660bbfc4fc60973be20bd196ec8f44f13fcda95594b476b352
+# sha256 of the chart's files: 3747b3e80a242fa298102c00c8d6c96da246b57922a0feb99a729e7bed67a9bf
 ---
 apiVersion: v1
 kind: Namespace

@@ -40,7 +40,7 @@ export function unambiguousRanges(isValid: string): Rule<readonly unknown[]> {
     cel: `self.all(each, ${isValid}) || (oldSelf.hasValue() && oldSelf.value() == self)`,
     optionalOldSelf: true,
     holds: () => true,
-    must: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address',
+    must: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32',
   };
 }
 

@@ -65,7 +65,7 @@ export const BACKUP = record(
     ),
     resources: defaulted(
       {
-        ...RESOURCES,
+        ...repeated(RESOURCES, 'spec.resources'),
         meaning: 'Resource requests and limits of the archiver, the pod that stores the backups and the log.',
       },
       { requests: { cpu: '50m', memory: '256Mi' } },

@@ -6,6 +6,7 @@ import {
   integer,
   optional,
   record,
+  repeated,
   type Rule,
   type ValueOf,
 } from '../schema/description.ts';
@@ -75,7 +76,7 @@ export const GATEWAY = record(
     tolerations: optional(TOLERATIONS),
     priorityClassName: optional(objectName('The PriorityClass of the gateways.')),
     resources: defaulted(
-      { ...RESOURCES, meaning: 'Resource requests and limits of each gateway.' },
+      { ...repeated(RESOURCES, 'spec.resources'), meaning: 'Resource requests and limits of each gateway.' },
       { requests: { cpu: '50m', memory: '128Mi' }, limits: { memory: '256Mi' } },
     ),
     prefer: optional(
@@ -97,7 +98,7 @@ export const GATEWAY = record(
         { min: 0, max: LINGER_SECONDS_MAX },
       ),
     ),
-    pod: optional({ ...POD, meaning: 'Additions to the pods of the gateways.' }),
+    pod: optional({ ...repeated(POD, 'spec.pod'), meaning: 'Additions to the pods of the gateways.' }),
     externalService: optional(EXTERNAL_SERVICE),
     tlsSecretName: optional(
       objectName(

@@ -1,5 +1,5 @@
 /** Limits connections to the replicas. */
-import { boolean, defaulted, list, optional, record, required } from '../schema/description.ts';
+import { boolean, defaulted, list, optional, record, repeated, required } from '../schema/description.ts';
 import { cidr, isUnambiguous, unambiguousRanges } from './address-ranges.ts';
 import { LABEL_SELECTOR } from './selectors.ts';
 
@@ -30,11 +30,11 @@ const PEER = record(
   },
 );
 
-export function policyPeers(meaning: string) {
+export function policyPeers(meaning: string, peer = repeated(PEER, 'spec.networkPolicy.clients')) {
   const rule = unambiguousRanges(
     `!has(each.ipBlock) || (${isUnambiguous('each.ipBlock.cidr')} && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, ${isUnambiguous('range')})))`,
   );
-  return list(meaning, PEER, { itemsMax: PEERS_MAX, rules: [rule] });
+  return list(meaning, peer, { itemsMax: PEERS_MAX, rules: [rule] });
 }
 
 export const NETWORK_POLICY = record(
@@ -51,6 +51,7 @@ export const NETWORK_POLICY = record(
     clients: optional(
       policyPeers(
         'The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster\'s own pods.',
+        PEER,
       ),
     ),
     monitors: optional(

@@ -153,7 +153,7 @@ export const STANDBY = record(
     access: optional(ACCESS),
     resources: defaulted(
       {
-        ...RESOURCES,
+        ...repeated(RESOURCES, 'spec.resources'),
         meaning: 'Resource requests and limits of the replicator, the pod that copies the log.',
       },
       { requests: { cpu: '50m', memory: '256Mi' } },

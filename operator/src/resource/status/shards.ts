@@ -7,6 +7,7 @@ import {
   list,
   optional,
   record,
+  repeated,
   required,
   text,
   time,
@@ -77,7 +78,10 @@ export const SHARDS_STATUS = record(
     split: optional(SPLIT),
     lastFailure: optional({ ...MESSAGE, meaning: 'Why the last split was aborted, until a split succeeds.' }),
     members: required(list('The shards that own hash slots.', MEMBER, { itemsMax: SHARDS_MAX })),
-    ownBackup: optional({ ...BACKUP_STATUS, meaning: 'The archive of shard 0 alone.' }),
+    ownBackup: optional({
+      ...repeated(BACKUP_STATUS, 'status.backup'),
+      meaning: 'The archive of shard 0 alone.',
+    }),
     countedAt: required(
       time('When the figures of the members last changed. They are updated about once a minute.'),
     ),
