@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/crd.yaml --filename manifests/operator.yaml
 #
-# sha256 of the chart's files: 3747b3e80a242fa298102c00c8d6c96da246b57922a0feb99a729e7bed67a9bf
+# sha256 of the chart's files: fcdf674e263e8dd9ca3ae86152774ff566b75044034f7683cb3e67c8d2b70663
 ---
 apiVersion: v1
 kind: Namespace
@@ -110,6 +110,18 @@ rules:
       - pods/eviction
     verbs:
       - create
+  - apiGroups:
+      - ''
+    resources:
+      - pods/resize
+    verbs:
+      - patch
+  - apiGroups:
+      - apps
+    resources:
+      - controllerrevisions
+    verbs:
+      - get
   - apiGroups:
       - ''
     resources:

@@ -123,6 +123,7 @@ test('podTemplate() spreads pods over zones and nodes by default', () => {
       'app.kubernetes.io/component': 'replica',
       'paxoskv.dev/cluster': 'demo',
     },
+    matchExpressions: [{ key: 'paxoskv.dev/spare', operator: 'DoesNotExist' }],
   };
   const rest = { maxSkew: 1, whenUnsatisfiable: 'ScheduleAnyway', labelSelector };
   assert.deepEqual(podOf().topologySpreadConstraints, [{ topologyKey: 'kubernetes.io/hostname', ...rest }]);
@@ -177,12 +178,7 @@ test('podTemplate() does not change: that would restart all pods when the operat
   // The image and the resources are stored in each cluster's spec when the cluster is created.
   const resources = { requests: { cpu: '100m', memory: '256Mi' } };
   const spec = { image: 'paxoskv/node:0.6.0', resources };
-  const template = podTemplate(inputExample(spec));
+  const template = podTemplate(inputExample(spec, { keepsEarlierPods: true }));
   if (process.env['RECORD'] === '1') writeFileSync(file, `${JSON.stringify(template, undefined, 2)}\n`);
   assert.deepEqual(template, JSON.parse(readFileSync(file, 'utf8')), 'if it must be, say so in CHANGELOG.md');
-  const { nodeSelector: _, ...earlier } = template.spec;
-  assert.deepEqual(podTemplate(inputExample(spec, { keepsEarlierPods: true })), {
-    ...template,
-    spec: earlier,
-  });
 });
