@@ -392,14 +392,12 @@ spec:
                                   type: array
                                   minItems: 1
                                   maxItems: 16
-                                  x-kubernetes-list-type: atomic
                                   items:
                                     type: object
                                     properties:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -422,7 +420,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -436,7 +433,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -459,7 +455,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -473,7 +468,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -491,7 +485,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -514,7 +507,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -528,7 +520,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -551,7 +542,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -569,7 +559,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -591,7 +580,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -612,7 +600,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -637,7 +624,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -658,7 +644,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -670,7 +655,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -682,7 +666,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -690,7 +673,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -698,7 +680,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -731,7 +712,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -752,7 +732,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -777,7 +756,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -798,7 +776,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -810,7 +787,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -822,7 +798,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -830,7 +805,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -842,7 +816,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -864,7 +837,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -885,7 +857,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -910,7 +881,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -931,7 +901,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -943,7 +912,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -955,7 +923,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -963,7 +930,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -971,7 +937,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -1004,7 +969,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1025,7 +989,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1050,7 +1013,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1071,7 +1033,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1083,7 +1044,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -1095,7 +1055,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1103,7 +1062,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1112,7 +1070,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -1159,7 +1116,6 @@ spec:
                       description: How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns spreading off.
                       type: array
                       maxItems: 8
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A topology over which the pods are spread.
                         type: object
@@ -1204,7 +1160,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -1225,7 +1180,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1393,7 +1347,6 @@ spec:
                       description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A CIDR range.
                         type: string
@@ -1524,7 +1477,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1647,7 +1599,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1753,7 +1704,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -2023,7 +1973,6 @@ spec:
                           description: The client IP ranges that the load balancer allows.
                           type: array
                           maxItems: 64
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A CIDR range.
                             type: string
@@ -2123,7 +2072,6 @@ spec:
                       description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster's own pods.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: Pods selected by label, or an IP range.
                         type: object
@@ -2145,7 +2093,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2166,7 +2113,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2192,7 +2138,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2213,7 +2158,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2239,7 +2183,6 @@ spec:
                                 description: Excluded ranges.
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: A range.
                                   type: string
@@ -2258,7 +2201,6 @@ spec:
                       description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                         type: object
@@ -2279,7 +2221,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2300,7 +2241,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2325,7 +2265,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2346,7 +2285,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2369,7 +2307,6 @@ spec:
                               except:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: string
                                   maxLength: 43
@@ -2808,7 +2745,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2817,7 +2753,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2834,7 +2769,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -2963,7 +2897,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -3823,7 +3756,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -3857,7 +3789,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -4101,7 +4032,6 @@ spec:
                           description: External names and addresses of the Service. They are added to the certificate that the operator or cert-manager issues.
                           type: array
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A DNS name or an IP address.
                             type: string
@@ -4116,7 +4046,6 @@ spec:
                           description: The sources that the NetworkPolicy admits to the ports of the Service. By default, it admits all sources to the admin port, and networkPolicy.clients to the Redis port.
                           type: array
                           maxItems: 16
-                          x-kubernetes-list-type: atomic
                           items:
                             description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                             type: object
@@ -4137,7 +4066,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4158,7 +4086,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4183,7 +4110,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4204,7 +4130,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4227,7 +4152,6 @@ spec:
                                   except:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 43
@@ -4315,7 +4239,6 @@ spec:
                               description: The client IP ranges that the load balancer allows.
                               type: array
                               maxItems: 64
-                              x-kubernetes-list-type: atomic
                               items:
                                 description: A CIDR range.
                                 type: string
@@ -4687,7 +4610,6 @@ spec:
                       description: The surviving pods that the request lists.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The name of a pod.
                         type: string
@@ -4775,7 +4697,6 @@ spec:
                   description: The moves that have not improved the spread so far. The operator does not repeat them.
                   type: array
                   maxItems: 2
-                  x-kubernetes-list-type: atomic
                   items:
                     description: A move, and the spread before it.
                     type: object
@@ -5007,7 +4928,6 @@ spec:
                       description: The claims that remain to be replaced after a change of the StorageClass.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5016,7 +4936,6 @@ spec:
                       description: The claims that remain to be replaced after a reduction of the size.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5563,7 +5482,6 @@ spec:
                       description: The shards that own hash slots.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: One shard.
                         type: object

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/crd.yaml --filename manifests/operator.yaml
 #
-# sha256 of the chart's files: fcdf674e263e8dd9ca3ae86152774ff566b75044034f7683cb3e67c8d2b70663
+# sha256 of the chart's files: 30b30cce0dc7a31c5a9d603e84cd9191ed2192f7e8f5efb71d4f824dbf413950
 ---
 apiVersion: v1
 kind: Namespace

@@ -396,14 +396,12 @@ spec:
                                   type: array
                                   minItems: 1
                                   maxItems: 16
-                                  x-kubernetes-list-type: atomic
                                   items:
                                     type: object
                                     properties:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -426,7 +424,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -440,7 +437,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -463,7 +459,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -477,7 +472,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -495,7 +489,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -518,7 +511,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -532,7 +524,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -555,7 +546,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -573,7 +563,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -595,7 +584,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -616,7 +604,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -641,7 +628,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -662,7 +648,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -674,7 +659,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -686,7 +670,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -694,7 +677,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -702,7 +684,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -735,7 +716,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -756,7 +736,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -781,7 +760,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -802,7 +780,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -814,7 +791,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -826,7 +802,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -834,7 +809,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -846,7 +820,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -868,7 +841,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -889,7 +861,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -914,7 +885,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -935,7 +905,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -947,7 +916,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -959,7 +927,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -967,7 +934,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -975,7 +941,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -1008,7 +973,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1029,7 +993,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1054,7 +1017,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1075,7 +1037,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1087,7 +1048,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -1099,7 +1059,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1107,7 +1066,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1116,7 +1074,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -1163,7 +1120,6 @@ spec:
                       description: How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns spreading off.
                       type: array
                       maxItems: 8
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A topology over which the pods are spread.
                         type: object
@@ -1208,7 +1164,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -1229,7 +1184,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1397,7 +1351,6 @@ spec:
                       description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A CIDR range.
                         type: string
@@ -1528,7 +1481,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1651,7 +1603,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1757,7 +1708,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -2027,7 +1977,6 @@ spec:
                           description: The client IP ranges that the load balancer allows.
                           type: array
                           maxItems: 64
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A CIDR range.
                             type: string
@@ -2127,7 +2076,6 @@ spec:
                       description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster's own pods.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: Pods selected by label, or an IP range.
                         type: object
@@ -2149,7 +2097,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2170,7 +2117,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2196,7 +2142,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2217,7 +2162,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2243,7 +2187,6 @@ spec:
                                 description: Excluded ranges.
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: A range.
                                   type: string
@@ -2262,7 +2205,6 @@ spec:
                       description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                         type: object
@@ -2283,7 +2225,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2304,7 +2245,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2329,7 +2269,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2350,7 +2289,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2373,7 +2311,6 @@ spec:
                               except:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: string
                                   maxLength: 43
@@ -2812,7 +2749,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2821,7 +2757,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2838,7 +2773,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -2967,7 +2901,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -3827,7 +3760,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -3861,7 +3793,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -4105,7 +4036,6 @@ spec:
                           description: External names and addresses of the Service. They are added to the certificate that the operator or cert-manager issues.
                           type: array
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A DNS name or an IP address.
                             type: string
@@ -4120,7 +4050,6 @@ spec:
                           description: The sources that the NetworkPolicy admits to the ports of the Service. By default, it admits all sources to the admin port, and networkPolicy.clients to the Redis port.
                           type: array
                           maxItems: 16
-                          x-kubernetes-list-type: atomic
                           items:
                             description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                             type: object
@@ -4141,7 +4070,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4162,7 +4090,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4187,7 +4114,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4208,7 +4134,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4231,7 +4156,6 @@ spec:
                                   except:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 43
@@ -4319,7 +4243,6 @@ spec:
                               description: The client IP ranges that the load balancer allows.
                               type: array
                               maxItems: 64
-                              x-kubernetes-list-type: atomic
                               items:
                                 description: A CIDR range.
                                 type: string
@@ -4691,7 +4614,6 @@ spec:
                       description: The surviving pods that the request lists.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The name of a pod.
                         type: string
@@ -4779,7 +4701,6 @@ spec:
                   description: The moves that have not improved the spread so far. The operator does not repeat them.
                   type: array
                   maxItems: 2
-                  x-kubernetes-list-type: atomic
                   items:
                     description: A move, and the spread before it.
                     type: object
@@ -5011,7 +4932,6 @@ spec:
                       description: The claims that remain to be replaced after a change of the StorageClass.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5020,7 +4940,6 @@ spec:
                       description: The claims that remain to be replaced after a reduction of the size.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5567,7 +5486,6 @@ spec:
                       description: The shards that own hash slots.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: One shard.
                         type: object

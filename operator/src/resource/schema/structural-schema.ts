@@ -50,9 +50,10 @@ function schemaOfKind(node: Node, detail: Detail): Schema {
       return { ...QUANTITY_SCHEMAS[node.numbers], maxLength: QUANTITY_CHARACTERS_MAX };
     case 'list': {
       const minItems = node.itemsMin === 0 ? {} : { minItems: node.itemsMin };
+      // A list without a type is atomic. Saying so for each list would take 1 % of the CRD's size limit.
       const merged =
         node.keys.length === 0
-          ? { 'x-kubernetes-list-type': 'atomic' }
+          ? {}
           : { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': node.keys };
       return {
         type: 'array',
