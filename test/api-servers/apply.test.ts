@@ -89,6 +89,9 @@ for (const [side, options] of Object.entries(SIDES)) {
   });
 }
 
+const names = (kind: string, namespace: string): Promise<string> =>
+  mustKubectl(['get', kind, '--namespace', namespace, '--output=name']);
+
 test('deleting operator.yaml removes the operator, and keeps the clusters', async (t) => {
   const namespace = await makeNamespace();
   t.after(() => removeNamespace(namespace));
@@ -108,8 +111,6 @@ test('deleting operator.yaml removes the operator, and keeps the clusters', asyn
   await mustKubectl(['create', '--filename=-'], cluster);
 
   await mustKubectl(['delete', '--filename=-'], listOf(INSTALL));
-  const names = (kind: string, from: string) =>
-    mustKubectl(['get', kind, '--namespace', from, '--output=name']);
   assert.equal(await names('deployments', NAMESPACE), '');
   assert.equal((await names(DEFINITION, namespace)).trim(), 'paxoscluster.paxoskv.dev/demo');
 });

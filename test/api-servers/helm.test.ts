@@ -58,8 +58,8 @@ test('Helm installs both charts, and their releases leave room in their Secrets'
     mustHelm(namespace, args, { paused: true, ...values });
   };
 
+  const replicas = () => get(`${DEFINITION}/scaled`, '--output=jsonpath={.spec.replicas}');
   await t.test('an upgrade keeps the result of kubectl scale, until the values name a number', async () => {
-    const replicas = () => get(`${DEFINITION}/scaled`, '--output=jsonpath={.spec.replicas}');
     upgrade('scaled', {});
     assert.equal(await replicas(), '3');
     await mustKubectl(['scale', '--namespace', namespace, `${DEFINITION}/scaled`, '--replicas=5']);
@@ -74,11 +74,11 @@ test('Helm installs both charts, and their releases leave room in their Secrets'
     assert.equal(await replicas(), '3');
   });
 
+  const classAfter = async (release: string, global: object): Promise<string> => {
+    upgrade(release, { global });
+    return await get(`${DEFINITION}/${release}`, '--output=jsonpath={.spec.storage.storageClassName}');
+  };
   await t.test('a global StorageClass applies only to a new cluster', async () => {
-    const classAfter = async (release: string, global: object): Promise<string> => {
-      upgrade(release, { global });
-      return await get(`${DEFINITION}/${release}`, '--output=jsonpath={.spec.storage.storageClassName}');
-    };
     assert.equal(await classAfter('classless', {}), '');
     assert.equal(await classAfter('classless', { storageClass: 'fast' }), '');
     assert.equal(await classAfter('classed', { storageClass: 'fast' }), 'fast');

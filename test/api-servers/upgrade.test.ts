@@ -139,6 +139,10 @@ const RANGE_FIELDS: readonly ((...ranges: string[]) => object)[] = [
   }),
 ];
 
+async function refusalOf(object: object): Promise<string> {
+  return (await kubectl(['apply', '--server-side', '--dry-run=server', '--filename=-'], object)).stderr;
+}
+
 test('an ambiguous range survives the upgrade from 0.6.0, and a new one is refused', async (t) => {
   const namespace = await makeNamespace();
   t.after(() => removeNamespace(namespace));
@@ -149,8 +153,6 @@ test('an ambiguous range survives the upgrade from 0.6.0, and a new one is refus
     metadata: { name: clusterName, namespace },
     spec: { ...spec, tls: { managed: true }, paused: true },
   });
-  const refusalOf = async (object: object): Promise<string> =>
-    (await kubectl(['apply', '--server-side', '--dry-run=server', '--filename=-'], object)).stderr;
   const earlier = scratchDirectory();
   writeSources(releaseNamed('0.6.0').commit, earlier, ['manifests']);
   await applyAll(manifestsIn('manifests/crd.yaml', earlier));

@@ -1,7 +1,6 @@
 /** Finds out which nodes the gateways must avoid: see `desired/gateway/placement.ts`. */
 import type { NodeTraits } from '../desired/desired-state-input.ts';
 import { assumedTraits, traitsInTemplate, traitsOfNodes } from '../desired/gateway/placement.ts';
-import type { SchedulablePod } from '../desired/node-selection.ts';
 import { keepsEarlierPods } from '../resource/default-gateways.ts';
 import type { PaxosCluster } from '../resource/paxos-cluster.ts';
 import type { LooseObject } from './cluster-objects.ts';
@@ -17,7 +16,7 @@ export function nodeTraits(
   daemonSet: LooseObject | undefined,
   nodes: readonly KnownNode[] | undefined,
 ): NodeTraits {
-  const known = daemonSet && traitsInTemplate(templateSpec(daemonSet) as Partial<SchedulablePod>);
+  const known = daemonSet && traitsInTemplate(templateSpec(daemonSet));
   if (nodes === undefined) {
     const { conditions = [] } = cluster.status;
     return known ?? assumedTraits(conditions.some(({ message }) => message.includes(AUTOPILOT_CONSTRAINT)));

@@ -8,10 +8,10 @@ import { awaitsVelero } from './velero-restores.ts';
 
 const WAIT = { name: 'restore-wait' };
 const statusWith = (state: object): object => ({ initContainerStatuses: [{ ...WAIT, state }] });
+const awaits = (status: object, initContainers = [WAIT]): boolean =>
+  awaitsVelero({ metadata: {}, spec: { initContainers }, status } as unknown as LooseObject);
 
 test('a pod awaits Velero until restore-wait has succeeded, or never will', () => {
-  const awaits = (status: object, initContainers = [WAIT]): boolean =>
-    awaitsVelero({ metadata: {}, spec: { initContainers }, status } as unknown as LooseObject);
   assert.ok(awaits({}));
   assert.ok(awaits(statusWith({ running: {} })));
   assert.ok(awaits(statusWith({ terminated: { exitCode: 137 } })));
