@@ -29,7 +29,7 @@ function laptop(t: TestContext, cases = '') {
       echo "${program} $* [$KUBECONFIG]" >>"$HOME/calls"
       case "${program} $*" in
         ${cases}
-        *' version'*) grep '^${program}_version=' ${KIND} ;;
+        *' version'*) grep '^ *${program}_version=' ${KIND} ;;
         'kind create'*) cat "$8" >>"$HOME/calls" ;;
         'docker build'*) echo "$3" >>"$HOME/images" ;;
         'docker image inspect'*) grep -qx "$3" "$HOME/images" ;;
