@@ -392,14 +392,12 @@ spec:
                                   type: array
                                   minItems: 1
                                   maxItems: 16
-                                  x-kubernetes-list-type: atomic
                                   items:
                                     type: object
                                     properties:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -422,7 +420,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -436,7 +433,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -459,7 +455,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -473,7 +468,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -491,7 +485,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -514,7 +507,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -528,7 +520,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -551,7 +542,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -569,7 +559,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -591,7 +580,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -612,7 +600,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -637,7 +624,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -658,7 +644,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -670,7 +655,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -682,7 +666,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -690,7 +673,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -698,7 +680,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -731,7 +712,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -752,7 +732,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -777,7 +756,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -798,7 +776,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -810,7 +787,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -822,7 +798,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -830,7 +805,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -842,7 +816,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -864,7 +837,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -885,7 +857,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -910,7 +881,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -931,7 +901,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -943,7 +912,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -955,7 +923,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -963,7 +930,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -971,7 +937,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -1004,7 +969,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1025,7 +989,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1050,7 +1013,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1071,7 +1033,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1083,7 +1044,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -1095,7 +1055,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1103,7 +1062,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1112,7 +1070,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -1159,7 +1116,6 @@ spec:
                       description: How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns spreading off.
                       type: array
                       maxItems: 8
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A topology over which the pods are spread.
                         type: object
@@ -1204,7 +1160,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -1225,7 +1180,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1282,7 +1236,7 @@ spec:
                   type: object
                   properties:
                     type:
-                      description: LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.
+                      description: LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete restarts a pod only when you delete it.
                       type: string
                       enum:
                         - LeaderLast
@@ -1393,7 +1347,6 @@ spec:
                       description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A CIDR range.
                         type: string
@@ -1403,7 +1356,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
@@ -1524,7 +1477,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1533,7 +1485,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       type: object
@@ -1647,7 +1599,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1656,7 +1607,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       type: object
@@ -1753,7 +1704,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -1804,21 +1754,18 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                     resources:
-                      description: Resource requests and limits of each gateway.
+                      description: Resource requests and limits of each gateway. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1829,7 +1776,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1840,17 +1786,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1861,7 +1804,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1905,15 +1847,13 @@ spec:
                       minimum: 0
                       maximum: 3600
                     pod:
-                      description: Additions to the pods of the gateways.
+                      description: Additions to the pods of the gateways. It has the same fields as spec.pod.
                       type: object
                       properties:
                         labels:
-                          description: Additional labels.
                           type: object
                           maxProperties: 32
                           additionalProperties:
-                            description: A label value.
                             type: string
                             maxLength: 63
                             x-kubernetes-validations:
@@ -1925,11 +1865,9 @@ spec:
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                               message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                         annotations:
-                          description: Additional annotations.
                           type: object
                           maxProperties: 32
                           additionalProperties:
-                            description: Any text.
                             type: string
                             maxLength: 4096
                           x-kubernetes-validations:
@@ -1938,21 +1876,18 @@ spec:
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                               message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                         env:
-                          description: Additional environment variables.
                           type: array
                           maxItems: 32
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
                           items:
-                            description: One variable.
                             type: object
                             required:
                               - name
                               - value
                             properties:
                               name:
-                                description: The name of the variable.
                                 type: string
                                 maxLength: 128
                                 x-kubernetes-validations:
@@ -1961,7 +1896,6 @@ spec:
                                   - rule: self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')
                                     message: 'must not be POD_NAME or begin with PAXOSCTL_, because the operator sets these variables: choose another name'
                               value:
-                                description: The value of the variable.
                                 type: string
                                 maxLength: 4096
                     externalService:
@@ -2039,7 +1973,6 @@ spec:
                           description: The client IP ranges that the load balancer allows.
                           type: array
                           maxItems: 64
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A CIDR range.
                             type: string
@@ -2049,7 +1982,7 @@ spec:
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                           x-kubernetes-validations:
                             - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                               optionalOldSelf: true
                         allowWithoutTls:
                           description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
@@ -2139,7 +2072,6 @@ spec:
                       description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster's own pods.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: Pods selected by label, or an IP range.
                         type: object
@@ -2161,7 +2093,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2182,7 +2113,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2208,7 +2138,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2229,7 +2158,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2255,7 +2183,6 @@ spec:
                                 description: Excluded ranges.
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: A range.
                                   type: string
@@ -2268,19 +2195,17 @@ spec:
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
                         - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     monitors:
                       description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
-                        description: Pods selected by label, or an IP range.
+                        description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                         type: object
                         properties:
                           podSelector:
-                            description: Selects objects by their labels. An empty selector matches all.
                             type: object
                             properties:
                               matchLabels:
@@ -2296,7 +2221,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2317,7 +2241,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2327,7 +2250,6 @@ spec:
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           namespaceSelector:
-                            description: Selects objects by their labels. An empty selector matches all.
                             type: object
                             properties:
                               matchLabels:
@@ -2343,7 +2265,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2364,7 +2285,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2374,25 +2294,20 @@ spec:
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           ipBlock:
-                            description: An IP range.
                             type: object
                             required:
                               - cidr
                             properties:
                               cidr:
-                                description: The range.
                                 type: string
                                 maxLength: 43
                                 x-kubernetes-validations:
                                   - rule: isCIDR(self)
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               except:
-                                description: Excluded ranges.
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
-                                  description: A range.
                                   type: string
                                   maxLength: 43
                                   x-kubernetes-validations:
@@ -2403,7 +2318,7 @@ spec:
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
                         - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                   default:
                     enabled: true
@@ -2830,7 +2745,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2839,7 +2753,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2856,7 +2769,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -2985,7 +2897,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -3528,21 +3439,18 @@ spec:
                       maximum: 3650
                       default: 7
                     resources:
-                      description: Resource requests and limits of the archiver, the pod that stores the backups and the log.
+                      description: Resource requests and limits of the archiver, the pod that stores the backups and the log. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3553,7 +3461,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3564,17 +3471,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3585,7 +3489,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3853,7 +3756,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -3887,7 +3789,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -4131,7 +4032,6 @@ spec:
                           description: External names and addresses of the Service. They are added to the certificate that the operator or cert-manager issues.
                           type: array
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A DNS name or an IP address.
                             type: string
@@ -4146,13 +4046,11 @@ spec:
                           description: The sources that the NetworkPolicy admits to the ports of the Service. By default, it admits all sources to the admin port, and networkPolicy.clients to the Redis port.
                           type: array
                           maxItems: 16
-                          x-kubernetes-list-type: atomic
                           items:
-                            description: Pods selected by label, or an IP range.
+                            description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                             type: object
                             properties:
                               podSelector:
-                                description: Selects objects by their labels. An empty selector matches all.
                                 type: object
                                 properties:
                                   matchLabels:
@@ -4168,7 +4066,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4189,7 +4086,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4199,7 +4095,6 @@ spec:
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                           fieldPath: .values
                               namespaceSelector:
-                                description: Selects objects by their labels. An empty selector matches all.
                                 type: object
                                 properties:
                                   matchLabels:
@@ -4215,7 +4110,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4236,7 +4130,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4246,25 +4139,20 @@ spec:
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                           fieldPath: .values
                               ipBlock:
-                                description: An IP range.
                                 type: object
                                 required:
                                   - cidr
                                 properties:
                                   cidr:
-                                    description: The range.
                                     type: string
                                     maxLength: 43
                                     x-kubernetes-validations:
                                       - rule: isCIDR(self)
                                         message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                                   except:
-                                    description: Excluded ranges.
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
-                                      description: A range.
                                       type: string
                                       maxLength: 43
                                       x-kubernetes-validations:
@@ -4275,7 +4163,7 @@ spec:
                                 message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                           x-kubernetes-validations:
                             - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                               optionalOldSelf: true
                         service:
                           description: Settings of the Service <name>-replication.
@@ -4351,7 +4239,6 @@ spec:
                               description: The client IP ranges that the load balancer allows.
                               type: array
                               maxItems: 64
-                              x-kubernetes-list-type: atomic
                               items:
                                 description: A CIDR range.
                                 type: string
@@ -4361,7 +4248,7 @@ spec:
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               x-kubernetes-validations:
                                 - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                                  message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                                  message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                                   optionalOldSelf: true
                           x-kubernetes-validations:
                             - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
@@ -4377,21 +4264,18 @@ spec:
                               message: must be absent unless the type is LoadBalancer
                               fieldPath: .loadBalancerSourceRanges
                     resources:
-                      description: Resource requests and limits of the replicator, the pod that copies the log.
+                      description: Resource requests and limits of the replicator, the pod that copies the log. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4402,7 +4286,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4413,17 +4296,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4434,7 +4314,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4731,7 +4610,6 @@ spec:
                       description: The surviving pods that the request lists.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The name of a pod.
                         type: string
@@ -4819,7 +4697,6 @@ spec:
                   description: The moves that have not improved the spread so far. The operator does not repeat them.
                   type: array
                   maxItems: 2
-                  x-kubernetes-list-type: atomic
                   items:
                     description: A move, and the spread before it.
                     type: object
@@ -5051,7 +4928,6 @@ spec:
                       description: The claims that remain to be replaced after a change of the StorageClass.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5060,7 +4936,6 @@ spec:
                       description: The claims that remain to be expanded or replaced after a change of the size.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5607,7 +5482,6 @@ spec:
                       description: The shards that own hash slots.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: One shard.
                         type: object
@@ -5675,21 +5549,18 @@ spec:
                             type: string
                             maxLength: 1024
                     ownBackup:
-                      description: The archive of shard 0 alone.
+                      description: The archive of shard 0 alone. It has the same fields as status.backup.
                       type: object
                       properties:
                         destination:
-                          description: The URL of the archive, or its directory in the archiver's pod.
                           type: string
                           maxLength: 1024
                         backups:
-                          description: The number of backups.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 9007199254740991
                         lastBackup:
-                          description: The newest backup that was written and verified.
                           type: object
                           required:
                             - name
@@ -5697,27 +5568,22 @@ spec:
                             - bytes
                           properties:
                             name:
-                              description: The name of the backup in the archive.
                               type: string
                               maxLength: 1024
                             time:
-                              description: The point in time that the backup captures.
                               type: string
                               format: date-time
                               maxLength: 40
                             bytes:
-                              description: The size of the backup.
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 9007199254740991
                         nextBackupAt:
-                          description: When the next backup is due.
                           type: string
                           format: date-time
                           maxLength: 40
                         running:
-                          description: The backup in progress.
                           type: object
                           required:
                             - startedAt
@@ -5726,57 +5592,47 @@ spec:
                             - bytes
                           properties:
                             startedAt:
-                              description: When the backup started.
                               type: string
                               format: date-time
                               maxLength: 40
                             phase:
-                              description: The current phase. A backup is first written, and then read back to verify it.
                               type: string
                               enum:
                                 - Writing
                                 - Verifying
                             percent:
-                              description: The progress of this phase, in steps of 10%.
                               type: integer
                               format: int32
                               minimum: 0
                               maximum: 100
                             bytes:
-                              description: The bytes processed in this phase, as of the last 10% step.
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 9007199254740991
                         restorableFrom:
-                          description: The start of the period that can be restored. The period ends at restorableUntil.
                           type: string
                           format: date-time
                           maxLength: 40
                         restorableUntil:
-                          description: The latest point in time known to be restorable. It may lag the archive by up to five minutes.
                           type: string
                           format: date-time
                           maxLength: 40
                         gaps:
-                          description: The number of gaps in the archived log before restorableFrom.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 9007199254740991
                         request:
-                          description: The last backup requested with the annotation paxoskv.dev/backup.
                           type: object
                           required:
                             - id
                             - phase
                           properties:
                             id:
-                              description: The annotation's value, possibly truncated.
                               type: string
                               maxLength: 64
                             phase:
-                              description: The state of the request. A failed backup is retried.
                               type: string
                               enum:
                                 - Pending
@@ -5784,11 +5640,9 @@ spec:
                                 - Completed
                                 - Failed
                             backup:
-                              description: The name of the backup, once the phase is Completed.
                               type: string
                               maxLength: 1024
                             message:
-                              description: A human-readable message.
                               type: string
                               maxLength: 1024
                     countedAt:

@@ -2,7 +2,7 @@
 #
 #   kubectl apply --server-side --filename manifests/crd.yaml --filename manifests/operator.yaml
 #
-# sha256 of the chart's files: ffe7a2e7798ee2c9a1253ad560437938a19b3484665412f0f3a16471c5f3da45
+# sha256 of the chart's files: 153d5d8ed34add62b04e6db5dfca3e750b7ed9b58da678f2e4505dfa2dadf3f7
 ---
 apiVersion: v1
 kind: Namespace

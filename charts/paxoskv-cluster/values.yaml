@@ -65,7 +65,7 @@ scheduling:
 replacement: null
 # How a new image or other changes are rolled out to the pods.
 updateStrategy:
-  # -- LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.
+  # -- LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete restarts a pod only when you delete it.
   type: LeaderLast
 # -- If true, the operator makes no changes to the cluster. The replicas keep serving, and the status stays up to date.
 paused: false

@@ -396,14 +396,12 @@ spec:
                                   type: array
                                   minItems: 1
                                   maxItems: 16
-                                  x-kubernetes-list-type: atomic
                                   items:
                                     type: object
                                     properties:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -426,7 +424,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -440,7 +437,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -463,7 +459,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -477,7 +472,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -495,7 +489,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -518,7 +511,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -532,7 +524,6 @@ spec:
                                       matchFields:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -555,7 +546,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 253
@@ -573,7 +563,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -595,7 +584,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -616,7 +604,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -641,7 +628,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -662,7 +648,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -674,7 +659,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -686,7 +670,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -694,7 +677,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -702,7 +684,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -735,7 +716,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -756,7 +736,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -781,7 +760,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -802,7 +780,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -814,7 +791,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -826,7 +802,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -834,7 +809,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -846,7 +820,6 @@ spec:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -868,7 +841,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -889,7 +861,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -914,7 +885,6 @@ spec:
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: object
                                           required:
@@ -935,7 +905,6 @@ spec:
                                             values:
                                               type: array
                                               maxItems: 32
-                                              x-kubernetes-list-type: atomic
                                               items:
                                                 type: string
                                                 maxLength: 63
@@ -947,7 +916,6 @@ spec:
                                   namespaces:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 253
@@ -959,7 +927,6 @@ spec:
                                   matchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -967,7 +934,6 @@ spec:
                                   mismatchLabelKeys:
                                     type: array
                                     maxItems: 8
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: string
                                       maxLength: 317
@@ -975,7 +941,6 @@ spec:
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 16
-                              x-kubernetes-list-type: atomic
                               items:
                                 type: object
                                 required:
@@ -1008,7 +973,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1029,7 +993,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1054,7 +1017,6 @@ spec:
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
-                                            x-kubernetes-list-type: atomic
                                             items:
                                               type: object
                                               required:
@@ -1075,7 +1037,6 @@ spec:
                                                 values:
                                                   type: array
                                                   maxItems: 32
-                                                  x-kubernetes-list-type: atomic
                                                   items:
                                                     type: string
                                                     maxLength: 63
@@ -1087,7 +1048,6 @@ spec:
                                       namespaces:
                                         type: array
                                         maxItems: 16
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 253
@@ -1099,7 +1059,6 @@ spec:
                                       matchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1107,7 +1066,6 @@ spec:
                                       mismatchLabelKeys:
                                         type: array
                                         maxItems: 8
-                                        x-kubernetes-list-type: atomic
                                         items:
                                           type: string
                                           maxLength: 317
@@ -1116,7 +1074,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -1163,7 +1120,6 @@ spec:
                       description: How the pods are spread. Without a labelSelector, a constraint counts the pods of this cluster. By default, the pods spread over zones and nodes where possible; an empty list turns spreading off.
                       type: array
                       maxItems: 8
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A topology over which the pods are spread.
                         type: object
@@ -1208,7 +1164,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -1229,7 +1184,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -1286,7 +1240,7 @@ spec:
                   type: object
                   properties:
                     type:
-                      description: LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete updates a pod only when you delete it.
+                      description: LeaderLast restarts one pod at a time, with the leader last, and preserves the quorum. OnDelete restarts a pod only when you delete it.
                       type: string
                       enum:
                         - LeaderLast
@@ -1397,7 +1351,6 @@ spec:
                       description: The client IP ranges that the load balancer allows.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A CIDR range.
                         type: string
@@ -1407,7 +1360,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       description: The address at which clients outside Kubernetes reach this Service, through a load balancer or NAT. Replicas announce it to Redis Cluster clients, so a change can trigger a rolling restart.
@@ -1528,7 +1481,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1537,7 +1489,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       type: object
@@ -1651,7 +1603,6 @@ spec:
                     loadBalancerSourceRanges:
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 43
@@ -1660,7 +1611,7 @@ spec:
                             message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                       x-kubernetes-validations:
                         - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     external:
                       type: object
@@ -1757,7 +1708,6 @@ spec:
                       description: Taints that the pods tolerate.
                       type: array
                       maxItems: 32
-                      x-kubernetes-list-type: atomic
                       items:
                         description: A taint that the pods tolerate.
                         type: object
@@ -1808,21 +1758,18 @@ spec:
                         - rule: self.matches(r'^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: must be an object name of lower-case letters, digits, "-" and ".", such as my-secret
                     resources:
-                      description: Resource requests and limits of each gateway.
+                      description: Resource requests and limits of each gateway. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1833,7 +1780,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1844,17 +1790,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1865,7 +1808,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -1909,15 +1851,13 @@ spec:
                       minimum: 0
                       maximum: 3600
                     pod:
-                      description: Additions to the pods of the gateways.
+                      description: Additions to the pods of the gateways. It has the same fields as spec.pod.
                       type: object
                       properties:
                         labels:
-                          description: Additional labels.
                           type: object
                           maxProperties: 32
                           additionalProperties:
-                            description: A label value.
                             type: string
                             maxLength: 63
                             x-kubernetes-validations:
@@ -1929,11 +1869,9 @@ spec:
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                               message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                         annotations:
-                          description: Additional annotations.
                           type: object
                           maxProperties: 32
                           additionalProperties:
-                            description: Any text.
                             type: string
                             maxLength: 4096
                           x-kubernetes-validations:
@@ -1942,21 +1880,18 @@ spec:
                             - rule: self.all(key, !key.startsWith('app.kubernetes.io/') && !key.startsWith('paxoskv.dev/'))
                               message: 'must not use the reserved prefixes app.kubernetes.io/ and paxoskv.dev/: use your own domain, such as example.com/team'
                         env:
-                          description: Additional environment variables.
                           type: array
                           maxItems: 32
                           x-kubernetes-list-type: map
                           x-kubernetes-list-map-keys:
                             - name
                           items:
-                            description: One variable.
                             type: object
                             required:
                               - name
                               - value
                             properties:
                               name:
-                                description: The name of the variable.
                                 type: string
                                 maxLength: 128
                                 x-kubernetes-validations:
@@ -1965,7 +1900,6 @@ spec:
                                   - rule: self != 'POD_NAME' && !self.startsWith('PAXOSCTL_')
                                     message: 'must not be POD_NAME or begin with PAXOSCTL_, because the operator sets these variables: choose another name'
                               value:
-                                description: The value of the variable.
                                 type: string
                                 maxLength: 4096
                     externalService:
@@ -2043,7 +1977,6 @@ spec:
                           description: The client IP ranges that the load balancer allows.
                           type: array
                           maxItems: 64
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A CIDR range.
                             type: string
@@ -2053,7 +1986,7 @@ spec:
                                 message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                           x-kubernetes-validations:
                             - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                               optionalOldSelf: true
                         allowWithoutTls:
                           description: Whether the Service may be reachable from outside Kubernetes although spec.tls is not set. Passwords and data then travel in plaintext, so set it only for a trusted network.
@@ -2143,7 +2076,6 @@ spec:
                       description: The sources that may connect to the client ports, in the format of the "from" list of a NetworkPolicy. By default, all sources are allowed. An empty list leaves only the cluster's own pods.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: Pods selected by label, or an IP range.
                         type: object
@@ -2165,7 +2097,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2186,7 +2117,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2212,7 +2142,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2233,7 +2162,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2259,7 +2187,6 @@ spec:
                                 description: Excluded ranges.
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: A range.
                                   type: string
@@ -2272,19 +2199,17 @@ spec:
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
                         - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                     monitors:
                       description: The sources that may connect to the admin port to read metrics. The operator is always allowed. By default, a pod in any namespace is allowed if its app.kubernetes.io/name label is prometheus, prometheus-agent, vmagent, alloy or alloy-metrics.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
-                        description: Pods selected by label, or an IP range.
+                        description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                         type: object
                         properties:
                           podSelector:
-                            description: Selects objects by their labels. An empty selector matches all.
                             type: object
                             properties:
                               matchLabels:
@@ -2300,7 +2225,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2321,7 +2245,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2331,7 +2254,6 @@ spec:
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           namespaceSelector:
-                            description: Selects objects by their labels. An empty selector matches all.
                             type: object
                             properties:
                               matchLabels:
@@ -2347,7 +2269,6 @@ spec:
                               matchExpressions:
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
                                   type: object
                                   required:
@@ -2368,7 +2289,6 @@ spec:
                                     values:
                                       type: array
                                       maxItems: 32
-                                      x-kubernetes-list-type: atomic
                                       items:
                                         type: string
                                         maxLength: 63
@@ -2378,25 +2298,20 @@ spec:
                                       message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                       fieldPath: .values
                           ipBlock:
-                            description: An IP range.
                             type: object
                             required:
                               - cidr
                             properties:
                               cidr:
-                                description: The range.
                                 type: string
                                 maxLength: 43
                                 x-kubernetes-validations:
                                   - rule: isCIDR(self)
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               except:
-                                description: Excluded ranges.
                                 type: array
                                 maxItems: 16
-                                x-kubernetes-list-type: atomic
                                 items:
-                                  description: A range.
                                   type: string
                                   maxLength: 43
                                   x-kubernetes-validations:
@@ -2407,7 +2322,7 @@ spec:
                             message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                       x-kubernetes-validations:
                         - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                          message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                          message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                           optionalOldSelf: true
                   default:
                     enabled: true
@@ -2834,7 +2749,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2843,7 +2757,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: string
@@ -2860,7 +2773,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -2989,7 +2901,6 @@ spec:
                                 description: As in a pod.
                                 type: array
                                 maxItems: 64
-                                x-kubernetes-list-type: atomic
                                 items:
                                   description: As in a pod.
                                   type: object
@@ -3532,21 +3443,18 @@ spec:
                       maximum: 3650
                       default: 7
                     resources:
-                      description: Resource requests and limits of the archiver, the pod that stores the backups and the log.
+                      description: Resource requests and limits of the archiver, the pod that stores the backups and the log. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3557,7 +3465,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3568,17 +3475,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3589,7 +3493,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -3857,7 +3760,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -3891,7 +3793,6 @@ spec:
                           type: array
                           minItems: 1
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A host and a port.
                             type: string
@@ -4135,7 +4036,6 @@ spec:
                           description: External names and addresses of the Service. They are added to the certificate that the operator or cert-manager issues.
                           type: array
                           maxItems: 7
-                          x-kubernetes-list-type: atomic
                           items:
                             description: A DNS name or an IP address.
                             type: string
@@ -4150,13 +4050,11 @@ spec:
                           description: The sources that the NetworkPolicy admits to the ports of the Service. By default, it admits all sources to the admin port, and networkPolicy.clients to the Redis port.
                           type: array
                           maxItems: 16
-                          x-kubernetes-list-type: atomic
                           items:
-                            description: Pods selected by label, or an IP range.
+                            description: Pods selected by label, or an IP range. It has the same fields as spec.networkPolicy.clients.
                             type: object
                             properties:
                               podSelector:
-                                description: Selects objects by their labels. An empty selector matches all.
                                 type: object
                                 properties:
                                   matchLabels:
@@ -4172,7 +4070,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4193,7 +4090,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4203,7 +4099,6 @@ spec:
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                           fieldPath: .values
                               namespaceSelector:
-                                description: Selects objects by their labels. An empty selector matches all.
                                 type: object
                                 properties:
                                   matchLabels:
@@ -4219,7 +4114,6 @@ spec:
                                   matchExpressions:
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
                                       type: object
                                       required:
@@ -4240,7 +4134,6 @@ spec:
                                         values:
                                           type: array
                                           maxItems: 32
-                                          x-kubernetes-list-type: atomic
                                           items:
                                             type: string
                                             maxLength: 63
@@ -4250,25 +4143,20 @@ spec:
                                           message: must be set with In and NotIn, and absent with Exists and DoesNotExist
                                           fieldPath: .values
                               ipBlock:
-                                description: An IP range.
                                 type: object
                                 required:
                                   - cidr
                                 properties:
                                   cidr:
-                                    description: The range.
                                     type: string
                                     maxLength: 43
                                     x-kubernetes-validations:
                                       - rule: isCIDR(self)
                                         message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                                   except:
-                                    description: Excluded ranges.
                                     type: array
                                     maxItems: 16
-                                    x-kubernetes-list-type: atomic
                                     items:
-                                      description: A range.
                                       type: string
                                       maxLength: 43
                                       x-kubernetes-validations:
@@ -4279,7 +4167,7 @@ spec:
                                 message: must have either an ipBlock, or a podSelector, a namespaceSelector or both
                           x-kubernetes-validations:
                             - rule: self.all(each, !has(each.ipBlock) || ((!isCIDR(each.ipBlock.cidr) || cidr(each.ipBlock.cidr) in [cidr(each.ipBlock.cidr).masked()]) && (!has(each.ipBlock.except) || each.ipBlock.except.all(range, (!isCIDR(range) || cidr(range) in [cidr(range).masked()]))))) || (oldSelf.hasValue() && oldSelf.value() == self)
-                              message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                              message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                               optionalOldSelf: true
                         service:
                           description: Settings of the Service <name>-replication.
@@ -4355,7 +4243,6 @@ spec:
                               description: The client IP ranges that the load balancer allows.
                               type: array
                               maxItems: 64
-                              x-kubernetes-list-type: atomic
                               items:
                                 description: A CIDR range.
                                 type: string
@@ -4365,7 +4252,7 @@ spec:
                                     message: must be a CIDR range, such as 10.0.0.0/8 or fd00::/8
                               x-kubernetes-validations:
                                 - rule: self.all(each, (!isCIDR(each) || cidr(each) in [cidr(each).masked()])) || (oldSelf.hasValue() && oldSelf.value() == self)
-                                  message: 'must not have a range with bits set beyond its prefix, such as 192.0.2.7/24, because Kubernetes refuses it: write 192.0.2.0/24 for the network, or 192.0.2.7/32 for the address'
+                                  message: 'must not have a range with bits set beyond its prefix, which Kubernetes refuses: instead of 192.0.2.7/24, write 192.0.2.0/24 or 192.0.2.7/32'
                                   optionalOldSelf: true
                           x-kubernetes-validations:
                             - rule: '!has(self.nodePorts) || self.type in ["NodePort","LoadBalancer"]'
@@ -4381,21 +4268,18 @@ spec:
                               message: must be absent unless the type is LoadBalancer
                               fieldPath: .loadBalancerSourceRanges
                     resources:
-                      description: Resource requests and limits of the replicator, the pod that copies the log.
+                      description: Resource requests and limits of the replicator, the pod that copies the log. It has the same fields as spec.resources.
                       type: object
                       properties:
                         requests:
-                          description: Reserved resources.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4406,7 +4290,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4417,17 +4300,14 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                         limits:
-                          description: Upper limits.
                           type: object
                           properties:
                             cpu:
-                              description: CPUs, such as 2, 0.5 or 500m.
                               x-kubernetes-preserve-unknown-fields: true
                               pattern: ^\+?([0-9]+\.?[0-9]*|\.[0-9]+)([numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9])?$
                               minimum: 0
                               maxLength: 32
                             memory:
-                              description: Memory, such as 2Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4438,7 +4318,6 @@ spec:
                                   message: 'must be a quantity of 0 or at least 1M: a plain number means bytes, and the suffix m means thousandths of a byte. For megabytes, use M or Mi, as in 512Mi'
                                   optionalOldSelf: true
                             ephemeral-storage:
-                              description: Disk space on the node, such as 1Gi.
                               anyOf:
                                 - type: integer
                                 - type: string
@@ -4735,7 +4614,6 @@ spec:
                       description: The surviving pods that the request lists.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The name of a pod.
                         type: string
@@ -4823,7 +4701,6 @@ spec:
                   description: The moves that have not improved the spread so far. The operator does not repeat them.
                   type: array
                   maxItems: 2
-                  x-kubernetes-list-type: atomic
                   items:
                     description: A move, and the spread before it.
                     type: object
@@ -5055,7 +4932,6 @@ spec:
                       description: The claims that remain to be replaced after a change of the StorageClass.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5064,7 +4940,6 @@ spec:
                       description: The claims that remain to be expanded or replaced after a change of the size.
                       type: array
                       maxItems: 64
-                      x-kubernetes-list-type: atomic
                       items:
                         description: The UID of a claim.
                         type: string
@@ -5611,7 +5486,6 @@ spec:
                       description: The shards that own hash slots.
                       type: array
                       maxItems: 16
-                      x-kubernetes-list-type: atomic
                       items:
                         description: One shard.
                         type: object
@@ -5679,21 +5553,18 @@ spec:
                             type: string
                             maxLength: 1024
                     ownBackup:
-                      description: The archive of shard 0 alone.
+                      description: The archive of shard 0 alone. It has the same fields as status.backup.
                       type: object
                       properties:
                         destination:
-                          description: The URL of the archive, or its directory in the archiver's pod.
                           type: string
                           maxLength: 1024
                         backups:
-                          description: The number of backups.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 9007199254740991
                         lastBackup:
-                          description: The newest backup that was written and verified.
                           type: object
                           required:
                             - name
@@ -5701,27 +5572,22 @@ spec:
                             - bytes
                           properties:
                             name:
-                              description: The name of the backup in the archive.
                               type: string
                               maxLength: 1024
                             time:
-                              description: The point in time that the backup captures.
                               type: string
                               format: date-time
                               maxLength: 40
                             bytes:
-                              description: The size of the backup.
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 9007199254740991
                         nextBackupAt:
-                          description: When the next backup is due.
                           type: string
                           format: date-time
                           maxLength: 40
                         running:
-                          description: The backup in progress.
                           type: object
                           required:
                             - startedAt
@@ -5730,57 +5596,47 @@ spec:
                             - bytes
                           properties:
                             startedAt:
-                              description: When the backup started.
                               type: string
                               format: date-time
                               maxLength: 40
                             phase:
-                              description: The current phase. A backup is first written, and then read back to verify it.
                               type: string
                               enum:
                                 - Writing
                                 - Verifying
                             percent:
-                              description: The progress of this phase, in steps of 10%.
                               type: integer
                               format: int32
                               minimum: 0
                               maximum: 100
                             bytes:
-                              description: The bytes processed in this phase, as of the last 10% step.
                               type: integer
                               format: int64
                               minimum: 0
                               maximum: 9007199254740991
                         restorableFrom:
-                          description: The start of the period that can be restored. The period ends at restorableUntil.
                           type: string
                           format: date-time
                           maxLength: 40
                         restorableUntil:
-                          description: The latest point in time known to be restorable. It may lag the archive by up to five minutes.
                           type: string
                           format: date-time
                           maxLength: 40
                         gaps:
-                          description: The number of gaps in the archived log before restorableFrom.
                           type: integer
                           format: int64
                           minimum: 0
                           maximum: 9007199254740991
                         request:
-                          description: The last backup requested with the annotation paxoskv.dev/backup.
                           type: object
                           required:
                             - id
                             - phase
                           properties:
                             id:
-                              description: The annotation's value, possibly truncated.
                               type: string
                               maxLength: 64
                             phase:
-                              description: The state of the request. A failed backup is retried.
                               type: string
                               enum:
                                 - Pending
@@ -5788,11 +5644,9 @@ spec:
                                 - Completed
                                 - Failed
                             backup:
-                              description: The name of the backup, once the phase is Completed.
                               type: string
                               maxLength: 1024
                             message:
-                              description: A human-readable message.
                               type: string
                               maxLength: 1024
                     countedAt:
