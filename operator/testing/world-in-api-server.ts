@@ -7,6 +7,7 @@ import { randomInt } from 'node:crypto';
 import http, { type IncomingMessage, type ServerResponse } from 'node:http';
 import net from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
 import { podSpec, secretVolumes } from '../src/controller/pod-specs.ts';
 import { dataOf, type SecretData } from '../src/controller/secret-data.ts';
 import { PORTS } from '../src/desired/ports.ts';
@@ -21,6 +22,7 @@ import type { FakeApiServer } from './fake-api-server.ts';
 import { ModelRefusal } from './membership-model.ts';
 import { type AdminAction, administer } from './model-admin.ts';
 import { reportOf } from './model-status.ts';
+import type { SeenRequest } from './requests.ts';
 import { NAME, type World, type WorldPod, type WorldVolume } from './world.ts';
 
 const STEP_MS = 20;
@@ -119,6 +121,11 @@ export class WorldInApiServer {
     const live = this.#find(STATEFUL_SET, NAME);
     this.world.orders = readOrders(this.#find(CONFIG_MAP, `${NAME}-orders`));
     if (live === undefined) {
+      const { uid = '' } = this.world.statefulSet ?? {};
+      const isOrphaning = ({ body }: SeenRequest): boolean =>
+        isDeepStrictEqual(body, { ...(body as object), preconditions: { uid }, propagationPolicy: 'Orphan' });
+      if (uid !== '' && !this.#server.writes.some(isOrphaning))
+        for (const pod of this.world.pods.values()) pod.deleting = true;
       this.world.statefulSet = undefined;
       return;
     }

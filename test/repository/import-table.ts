@@ -39,6 +39,7 @@ export const PURE_FOLDERS: readonly string[] = [
 /** What pure code may use from outside the pure folders: hashes, checksums, formats and calculations. */
 const PURE_DEPENDENCIES = [
   'node:crypto',
+  'node:util',
   'node:zlib',
   'porter2',
   'node/lib/addresses.ts',
@@ -56,6 +57,7 @@ const PURE_DEPENDENCIES = [
   'node/lib/progress-counter.ts',
   'node/lib/retry/',
   'node/lib/suggested-command.ts',
+  'node/lib/volume-quota.ts',
 ];
 
 /** The folders of the replica from the bottom up, as `node/src/README.md` lists them. */

@@ -110,10 +110,7 @@ async function perform(action: Exclude<Action, ShardAction>, context: ActionCont
     case 'deleteStatefulSet':
       return await unlessGone(api.delete(STATEFUL_SET, { ...action.statefulSet, namespace }, 'Orphan'));
     case 'deletePendingClaim':
-      await unlessGone(api.delete(PERSISTENT_VOLUME_CLAIM, { ...action.claim, namespace }));
-      // The StatefulSet creates the new claim together with the new pod.
-      if (action.pod !== undefined) await unlessGone(api.delete(POD, { ...action.pod, namespace }));
-      return;
+      return await deletePendingClaim(action, context);
     case 'labelLeader':
       if (action.leads) return await labelPod(action.pod, { [ROLE_LABEL]: LEADER_ROLE }, context);
       return await unlessGone(labelPod(action.pod, { [ROLE_LABEL]: null }, context));
@@ -149,6 +146,15 @@ async function annotateVolume(
     { name, namespace },
     { metadata: { uid, resourceVersion, annotations } },
   );
+}
+
+async function deletePendingClaim(
+  { claim, pod }: Extract<Action, { kind: 'deletePendingClaim' }>,
+  { api, cluster: { namespace } }: ActionContext,
+): Promise<void> {
+  await unlessGone(api.delete(PERSISTENT_VOLUME_CLAIM, { ...claim, namespace }));
+  // The StatefulSet creates the new claim together with the new pod.
+  if (pod !== undefined) await unlessGone(api.delete(POD, { ...pod, namespace }));
 }
 
 async function resizePod(

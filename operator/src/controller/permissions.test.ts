@@ -13,6 +13,7 @@ import {
   POD,
   REPLICA_SET,
   SECRET,
+  STATEFUL_SET,
   NAMESPACE as NAMESPACE_KIND,
 } from '../kube/builtin-kinds.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
@@ -142,10 +143,12 @@ suite('the permissions of the operator', () => {
     const { uid, creationTimestamp = '' } = server.get(PERSISTENT_VOLUME_CLAIM, claim).metadata;
     await eventually('the next second', () => Date.now() >= Date.parse(creationTimestamp) + 1_000);
     server.patch(PAXOS_CLUSTER, SEALED, { spec: { storage: { storageClassName: 'fast' } } });
-    await eventually(
-      'another claim',
-      () => ![undefined, uid].includes(server.find(PERSISTENT_VOLUME_CLAIM, claim)?.metadata.uid),
-    );
+    await eventually('another claim', () => {
+      // The operator replaces only a StatefulSet that its controller has observed.
+      const observedGeneration = server.find(STATEFUL_SET, SEALED)?.metadata.generation;
+      if (observedGeneration !== undefined) server.setStatus(STATEFUL_SET, SEALED, { observedGeneration });
+      return ![undefined, uid].includes(server.find(PERSISTENT_VOLUME_CLAIM, claim)?.metadata.uid);
+    });
     await eventually('a certificate', () => server.list(CERTIFICATE, NAMESPACE).length === 1);
     server.patch(PAXOS_CLUSTER, SEALED, {
       spec: {

@@ -5,11 +5,12 @@ import type { Step } from './decision.ts';
 import type { Observed } from './observed.ts';
 import { findQuorum, type QuorumFinding } from './quorum.ts';
 import { type KnownCluster, knownCluster } from './steps/bootstrap.ts';
+import { leavingOrdinals } from './steps/move-volumes.ts';
 import { blockedRestore } from './steps/restore.ts';
 import { cutOffPods, excludedPods } from './steps/serving-label.ts';
 import { shardRestoreOf } from './steps/shard-restore-status.ts';
 import type { Storage } from './storage/claims.ts';
-import { leavingOrdinals, storageOf } from './storage/move-volumes.ts';
+import { storageOf } from './storage/spare.ts';
 import { type ClusterView, viewOf } from './cluster-view.ts';
 
 export interface ClusterState {

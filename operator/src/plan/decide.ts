@@ -3,7 +3,6 @@
  * one rule, and the next reconcile observes its effect. Labels, annotations and startup orders are safe to
  * update at any time, so they are updated in every reconcile.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { conditionsOf } from './conditions/conditions.ts';
 import { copyOrder } from './copies.ts';
 import { type Action, type Decision, isIntent, type Step } from './decision.ts';
@@ -21,6 +20,7 @@ import { finishUpgrade } from './steps/finish-upgrade.ts';
 import { replaceLostVolume } from './steps/replace-lost-volume.ts';
 import { isLeaderReachable, labelLeader } from './steps/leader-label.ts';
 import { holdMemoryLimit } from './steps/memory-limit.ts';
+import { moveVolumes } from './steps/move-volumes.ts';
 import { refuseOldImage } from './steps/old-image.ts';
 import { ordersOf, runningPods, setAside, volumeClaims } from './steps/orders.ts';
 import { podCountOf } from './steps/pod-count.ts';
@@ -36,7 +36,7 @@ import { blockedTlsChange } from './steps/tls-change.ts';
 import { annotateVolumes, completeAnnotations } from './steps/annotate-volumes.ts';
 import { updateClaimTemplate } from './storage/claim-template.ts';
 import { changeClaims } from './storage/claims.ts';
-import { labelSpare, moveVolumes, withSpare } from './storage/move-volumes.ts';
+import { labelSpare, withSpare } from './storage/spare.ts';
 import { postponeShrinking } from './storage/wanted-storage.ts';
 import { explainHold, isLeftAlone } from './upgrade-hold.ts';
 import { isHeldByVelero, podCountForVelero, withVeleroHold } from './velero-hold.ts';
@@ -214,7 +214,7 @@ function pauseAfter(
 ): number {
   if (actions.length > 0 || observed.status.standby?.switchover?.phase === 'Running') return BUSY_MS;
   // The next step waits for this status.
-  if (!observed.deleting && !isDeepStrictEqual(observed.status.storage, storage.status)) return BUSY_MS;
+  if (!observed.deleting && !storage.isRecorded) return BUSY_MS;
   // If the node of a silent pod has died, a quorum is about to report it.
   const isSilent = servingPods(observed, excluded).some(({ name }) => !observed.reports.has(name));
   if (view !== undefined && isSilent) return BUSY_MS;

@@ -691,7 +691,8 @@ export function refusalOfChange(
   { refusedChanges = [] }: Pick<Observed, 'refusedChanges'>,
   change: Omit<RefusedChange, 'message'>,
 ): string | undefined {
-  return refusedChanges.find(({ message: _, ...each }) => isDeepStrictEqual(each, change))?.message;
+  return refusedChanges.find(({ uid, field, value }) => isDeepStrictEqual({ uid, field, value }, change))
+    ?.message;
 }
 
 /** Whether every pod has the template of the current spec. */

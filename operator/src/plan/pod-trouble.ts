@@ -1,5 +1,5 @@
 /** Explains why pods do not run, and remembers how they last failed. */
-import { pendingText } from './conditions/storage-ready.ts';
+import { pendingText } from './storage/claim-template.ts';
 import type { PlannedEvent } from './decision.ts';
 import { EXIT_DAMAGED, EXIT_OUTDATED, EXIT_REMOVED } from './exit-codes.ts';
 import type { Observed, ObservedPod, PodFailure, RecordedStatus, Summary } from './observed.ts';

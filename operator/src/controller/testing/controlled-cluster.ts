@@ -82,7 +82,6 @@ export class ControlledCluster {
   /** The volumes stay. */
   async deleteWorkload(): Promise<void> {
     this.server.delete(STATEFUL_SET, NAME);
-    this.deletePods();
     await eventually('the pods are gone', () => this.server.list(POD, namespace).length === 0);
   }
 

@@ -1,10 +1,9 @@
-import { kubectlCommand } from '../../resource/kubectl-command.ts';
 import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 import { type ObservedVolume, podName, refusalOfChange } from '../observed.ts';
-import { storageText } from '../storage/claim-template.ts';
+import { pendingText, storageText } from '../storage/claim-template.ts';
 import { growthRefusal, infeasibleText, isInfeasible, isTooSmall, whyOutdated } from '../storage/claims.ts';
-import { lastingReplicas } from '../storage/move-volumes.ts';
+import { lastingReplicas } from '../storage/spare.ts';
 import { postponeShrinking } from '../storage/wanted-storage.ts';
 
 type Fault = Pick<Condition, 'reason' | 'message'>;
@@ -33,11 +32,6 @@ export function storageReady(state: ClusterState): Condition {
     reason: 'AllVolumesBound',
     message: `all volumes are bound and large enough${remark}`,
   };
-}
-
-export function pendingText({ name, pending, requested }: ObservedVolume): string {
-  if (pending === undefined) return `${name} is not bound to a volume`;
-  return `${name} is waiting for a volume of ${storageText(requested)}. If this persists, check with "${kubectlCommand({}, 'get', 'storageclass')}" that the class exists, and read the events of the claim`;
 }
 
 function moveProgress({ observed, view, storage }: ClusterState): Fault | undefined {

@@ -7,7 +7,7 @@ import type { Action, DeletionReason, Step } from '../decision.ts';
 import type { Observed, ObservedPod } from '../observed.ts';
 import type { QuorumFinding } from '../quorum.ts';
 import { type ClusterView, type Member, mayRestart, memberName } from '../cluster-view.ts';
-import { lastingReplicas } from '../storage/move-volumes.ts';
+import { lastingReplicas } from '../storage/spare.ts';
 import { isUnjoined } from './bootstrap.ts';
 import { resizeObstacle } from './resize-pods.ts';
 import { TRANSFERS_MAX } from './scale-down.ts';

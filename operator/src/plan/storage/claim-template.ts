@@ -3,7 +3,7 @@
  * operator replaces the StatefulSet, which leaves its pods running. It then replaces each claim that still
  * waits for a volume.
  */
-import { isDeepStrictEqual } from 'node:util';
+import { kubectlCommand } from '../../resource/kubectl-command.ts';
 import { bytesOf } from '../../resource/quantity.ts';
 import type { RequestedStorage, TemplateStorage } from '../../resource/spec/storage.ts';
 import type { Step } from '../decision.ts';
@@ -24,8 +24,7 @@ export function updateClaimTemplate(observed: Observed, storage: Storage): Step 
     const { name, uid } = statefulSet;
     const message = `replacing the StatefulSet ${name}, so that new claims request ${storageText(storage.claim)}. Its pods keep running`;
     // The StatefulSet must have given up its claims, and the status must know which of them are outdated.
-    if (!statefulSet.current || !isDeepStrictEqual(observed.status.storage, storage.status))
-      return { reason: REASON, message, actions: [] };
+    if (!statefulSet.current || !storage.isRecorded) return { reason: REASON, message, actions: [] };
     return {
       reason: REASON,
       message,
@@ -51,6 +50,11 @@ export function updateClaimTemplate(observed: Observed, storage: Storage): Step 
     ],
     event: { type: 'Normal', reason: 'PendingClaimReplaced', message },
   };
+}
+
+export function pendingText({ name, pending, requested }: ObservedVolume): string {
+  if (pending === undefined) return `${name} is not bound to a volume`;
+  return `${name} is waiting for a volume of ${storageText(requested)}. If this persists, check with "${kubectlCommand({}, 'get', 'storageclass')}" that the class exists, and read the events of the claim`;
 }
 
 export function storageText({ size, storageClassName, volumeAttributesClassName }: RequestedStorage): string {

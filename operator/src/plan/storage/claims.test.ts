@@ -51,19 +51,20 @@ test('an infeasible expansion is named while the operator tries new volumes', ()
   assert.match(condition, /^VolumeGrowthInfeasible: .*data-demo-0 cannot grow to 1Pi.*too large/);
 });
 
+const afterInfeasible = (size: string) => {
+  const observed = cluster({ size }, INFEASIBLE);
+  return outcome({
+    ...observed,
+    status: {
+      ...observed.status,
+      storage: { size: '1Pi', specSize: '1Pi', otherSizeClaims: ['volume-0'] },
+    },
+  });
+};
+
 test('an infeasible expansion is undone or reduced by one edit', () => {
-  const after = (size: string) => {
-    const observed = cluster({ size }, INFEASIBLE);
-    return outcome({
-      ...observed,
-      status: {
-        ...observed.status,
-        storage: { size: '1Pi', specSize: '1Pi', otherSizeClaims: ['volume-0'] },
-      },
-    });
-  };
-  assert.partialDeepStrictEqual(after('20Gi'), { changes: ['20Gi'], moves: false });
-  assert.match(after('10Gi').condition, /^AllVolumesBound/);
+  assert.partialDeepStrictEqual(afterInfeasible('20Gi'), { changes: ['20Gi'], moves: false });
+  assert.match(afterInfeasible('10Gi').condition, /^AllVolumesBound/);
 });
 
 test('a claim that was too small from the start is reported, and stays', () => {

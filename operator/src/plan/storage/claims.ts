@@ -14,6 +14,8 @@ const NOT_EXPANDABLE = /only dynamically provisioned pvc can be resized|can not 
 export interface Storage extends WantedStorage {
   /** The next `status.storage`. */
   readonly status: StorageStatus;
+  /** Whether the resource has that status already. */
+  readonly isRecorded: boolean;
 }
 
 /**

@@ -8,72 +8,16 @@
  *
  * No claim of a member is deleted, so the old volumes need not be retained. The spec may change at any step.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { RECOVER_ANNOTATION } from '../../resource/annotations.ts';
 import { kubectlCommand } from '../../resource/kubectl-command.ts';
 import type { ClusterView, Member } from '../cluster-view.ts';
 import type { Action, Step } from '../decision.ts';
 import { type Observed, type ObservedVolume, podName } from '../observed.ts';
 import { hasDiverged } from '../replacement/unreachable.ts';
-import { removeMember } from '../steps/scale-down.ts';
-import { isTemplateOutdated } from './claim-template.ts';
-import { awaitsGrowth, editedClaims, type Storage, whyOutdated } from './claims.ts';
-import { wantedStorage } from './wanted-storage.ts';
-
-/** Returns the observation as the rules must see it. */
-export function withSpare(observed: Observed): Observed {
-  const { spec, status } = observed;
-  return status.storage?.moving === true
-    ? { ...observed, spec: { ...spec, replicas: spec.replicas + 1 } }
-    : observed;
-}
-
-/** The number of replicas without the spare. This is also the ordinal of the spare. */
-export function lastingReplicas({ spec, status }: Observed): number {
-  return spec.replicas - Number(status.storage?.moving === true);
-}
-
-export function storageOf(observed: Observed, view: ClusterView | undefined): Storage {
-  const wanted = wantedStorage(observed);
-  const { size, storageClassName } = wanted.claim;
-  const status = {
-    size,
-    specSize: wanted.specSize,
-    ...(storageClassName !== undefined && { storageClassName }),
-    ...editedClaims(observed, wanted),
-  };
-  const storage = { ...wanted, status };
-  return needsSpare(observed, view, storage) ? { ...wanted, status: { ...status, moving: true } } : storage;
-}
-
-function needsSpare(observed: Observed, view: ClusterView | undefined, storage: Storage): boolean {
-  const isMoving = observed.status.storage?.moving === true;
-  if (view === undefined) return isMoving;
-  const count = lastingReplicas(observed);
-  // A spare that finds no node must not take the node of a member that is being replaced.
-  const isReplacing =
-    observed.status.replacement?.phase === 'Running' ||
-    view.members.some(({ id }) => id === observed.replaceRequest);
-  if (isReplacing && count > 1 && view.members.every(({ ordinal }) => ordinal !== count)) return false;
-  const volumes = observed.volumes.filter(({ ordinal }) => ordinal < count);
-  const outdated = volumes.filter((volume) => whyOutdated(volume, storage, observed) !== undefined);
-  if (outdated.some(({ ordinal }) => view.voters.some((voter) => voter.ordinal === ordinal))) return true;
-  const voters = view.voters.filter(({ ordinal = count, volumeLost }) => ordinal < count && !volumeLost);
-  // The operator forgets the refusal of an expansion when it restarts, and asks again.
-  return isMoving && (voters.length < count || volumes.some((each) => awaitsGrowth(each, storage, observed)));
-}
-
-/** The scheduler must not count the spare, or the last successor could join another member on its node. */
-export function labelSpare(observed: Observed): Action[] {
-  const ordinal = lastingReplicas(observed);
-  return observed.pods.flatMap((pod): Action[] => {
-    // After the move, the spare keeps its label until it is gone, unless the cluster has been scaled up.
-    const isSpare = pod.ordinal >= observed.spec.replicas ? pod.labelledSpare : pod.ordinal === ordinal;
-    return pod.deleting || (isSpare === true) === (pod.labelledSpare === true)
-      ? []
-      : [{ kind: 'labelSpare', pod: { name: pod.name, uid: pod.uid }, isSpare: isSpare === true }];
-  });
-}
+import { isTemplateOutdated } from '../storage/claim-template.ts';
+import { type Storage, whyOutdated } from '../storage/claims.ts';
+import { lastingReplicas } from '../storage/spare.ts';
+import { removeMember } from './scale-down.ts';
 
 /** The ordinals of the pods that are leaving their volumes, and must get no new clients. */
 export function leavingOrdinals(
@@ -96,7 +40,12 @@ export function moveVolumes(observed: Observed, view: ClusterView, storage: Stor
   }
   if (!mayMove(observed, storage)) return undefined;
   const outdated = outdatedClaims(observed, storage);
-  const learner = view.learners.find(({ ordinal }) => outdated.some((claim) => claim.ordinal === ordinal));
+  // The successor of a voter that has lost its directory must first take over.
+  const learner = view.learners.find(
+    ({ ordinal }) =>
+      outdated.some((claim) => claim.ordinal === ordinal) &&
+      view.voters.every((voter) => voter.ordinal !== ordinal),
+  );
   const vacated = Array.from({ length: observed.spec.replicas }, (_, ordinal) => ordinal)
     .filter((ordinal) => view.members.every((member) => member.ordinal !== ordinal))
     .flatMap((ordinal) => renewVolume(ordinal, observed, view, storage) ?? []);
@@ -111,7 +60,7 @@ function mayMove(observed: Observed, storage: Storage): boolean {
     !isTemplateOutdated(observed.statefulSet.claimTemplate, storage.claim) &&
     observed.status.replacement?.phase !== 'Running' &&
     observed.recover === undefined &&
-    isDeepStrictEqual(observed.status.storage, storage.status)
+    storage.isRecorded
   );
 }
 
@@ -138,7 +87,10 @@ function nextToLeave(observed: Observed, view: ClusterView, storage: Storage): M
     .flatMap(({ ordinal }) => view.voters.filter((voter) => voter.ordinal === ordinal))
     .filter((voter) => voter.connected && !hasDiverged(voter, observed))
     .toSorted((left, right) => Number(left.leads) - Number(right.leads))
-    .find((member) => view.voters.filter((other) => other !== member && isSound(other)).length >= count);
+    .find(
+      (member) =>
+        view.voters.length > count && view.voters.every((other) => other === member || isSound(other)),
+    );
 }
 
 /** Gives a new volume to a pod that has no member. */
