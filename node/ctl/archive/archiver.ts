@@ -5,6 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { shardOf } from '../../lib/admin-api/shards.ts';
 import { counted } from '../../lib/counted.ts';
+import { replayMs, snapshotMs } from '../../lib/replay-cost.ts';
 import { backoffMs, type BackoffPolicy } from '../../lib/retry/backoff.ts';
 import type { ArchiveStatus, ArchiveTask, RunningBackup } from '../../lib/admin-api/archive-status.ts';
 import type { Logger } from '../../lib/logging/logger.ts';
@@ -15,7 +16,15 @@ import { EXIT } from '../../lib/cli/exit-code.ts';
 import { CommandFailure, isExpected } from '../../lib/cli/failure.ts';
 import { bytesText, timeText } from '../../lib/cli/output.ts';
 import { BackupSources } from './backup-choice.ts';
-import { type Catalog, type LogSpan, openGap, type Retention, windowsOf } from './catalog.ts';
+import {
+  type Catalog,
+  INTERIM_REQUEST,
+  isInterim,
+  type LogSpan,
+  openGap,
+  type Retention,
+  windowsOf,
+} from './catalog.ts';
 import { ClusterArchive, clustersAt } from './cluster-archive.ts';
 import type { Destination, LockedFile } from './destination.ts';
 import { LogFollower } from './log-follower.ts';
@@ -41,12 +50,19 @@ const PRUNE_MS = 3_600_000;
 const HURRY_MS = 5_000;
 /** Limits the pending backup requests, because their IDs are stored with the backup. */
 const REQUESTS_MAX = 100;
+/**
+ * An interim backup must save a replay that takes this many times as long as writing it. Each backup makes all
+ * replicas read their data, cold values included.
+ */
+const INTERIM_REPLAY_FACTOR = 16;
 
 export interface ArchiverOptions {
   readonly destination: Destination;
   readonly schedule: Schedule;
   readonly retention: Retention;
   readonly logIntervalMs: number;
+  /** An interim backup is due when a restore would replay the log for longer than this. */
+  readonly replayMsMax: number;
   /** Returns connections that use the current contents of the secret and certificate files. */
   readonly connect: () => Connections;
   readonly logger: Logger;
@@ -73,6 +89,8 @@ export class Archiver {
   #backupBeganMs: number | undefined;
   /** The time at which an unscheduled backup became necessary. */
   #neededSinceMs: number | undefined;
+  /** The `LogFollower.work` when the newest backup began. */
+  #backedUpWork = 0;
   #flushAtMs = 0;
   #pruneAtMs = 0;
   #superseded: LogSpan[] = [];
@@ -227,6 +245,7 @@ export class Archiver {
       logger.log('warn', 'archive-damaged', message),
     );
     this.#superseded = [];
+    this.#backedUpWork = 0;
     this.#follower = new LogFollower(archive, {
       written: (bytes) => {
         this.totals.logBytes += bytes;
@@ -250,7 +269,7 @@ export class Archiver {
   #backupDueMs(): number {
     const catalog = this.#catalog;
     for (const id of catalog.backups.flatMap(({ requests }) => requests)) this.#requests.delete(id);
-    const newest = catalog.backups.at(-1);
+    const newest = catalog.backups.findLast((backup) => !isInterim(backup));
     const isNeeded = newest === undefined || this.#requests.size > 0 || openGap(catalog) !== undefined;
     this.#neededSinceMs = isNeeded ? (this.#neededSinceMs ?? Date.now()) : undefined;
     if (newest !== undefined) this.#backupBeganMs ??= Math.min(Date.now(), Date.parse(newest.time));
@@ -258,10 +277,20 @@ export class Archiver {
     return Math.min(this.#neededSinceMs ?? Infinity, scheduledMs ?? Infinity);
   }
 
+  #isReplayLong(work: number): boolean {
+    const costMs = snapshotMs(this.#catalog.backups.at(-1)?.bytes ?? 0);
+    return (
+      replayMs(work - this.#backedUpWork) >
+      Math.max(this.#options.replayMsMax, INTERIM_REPLAY_FACTOR * costMs)
+    );
+  }
+
   async #backUp(): Promise<void> {
     const { connect, stop, logger } = this.#options;
     const archive = this.#continued;
-    if (this.#backupDueMs() > Date.now()) return this.#succeeded('backup');
+    const work = this.#follower?.work ?? 0;
+    const isRegular = this.#backupDueMs() <= Date.now();
+    if (!isRegular && !this.#isReplayLong(work)) return this.#succeeded('backup');
     if (archive === undefined) return;
     const beganMs = Date.now();
     const replicas = await findReplicas(connect(), archive.cluster, stop);
@@ -272,7 +301,7 @@ export class Archiver {
         source,
         replicas,
         archive,
-        requests: [...this.#requests],
+        requests: isRegular ? [...this.#requests] : [INTERIM_REQUEST],
         report: (progress) => {
           this.#running = progress;
         },
@@ -293,7 +322,8 @@ export class Archiver {
           confirmedBy,
         },
       );
-      this.#backupBeganMs = beganMs;
+      if (isRegular) this.#backupBeganMs = beganMs;
+      if (archive === this.#follower?.archive) this.#backedUpWork = work;
       this.#sources.succeeded();
       this.#succeeded('backup');
     } finally {

@@ -22,6 +22,10 @@ function backupAt(slot: number): ArchivedBackup {
   };
 }
 
+function interimAt(slot: number): ArchivedBackup {
+  return { ...backupAt(slot), requests: ['interim'] };
+}
+
 const slots = fc.integer({ min: 1, max: 30 });
 /** With gaps, overlaps and empty files. */
 const catalogs = fc
@@ -71,6 +75,48 @@ test('retention keeps the newest backups, every moment since, and those of the l
       assert.ok(kept.log.every(({ last }) => last >= (kept.backups[0]?.slot ?? 0)));
     }),
     { numRuns: 300 },
+  );
+});
+
+test('interim backups change nothing about the moments and the other backups that retention keeps', async () => {
+  const interimSlots = fc.uniqueArray(slots, { maxLength: 8 });
+  await fc.assert(
+    fc.property(catalogs, interimSlots, fc.integer({ min: 1, max: 4 }), (regular, interim, backups) => {
+      const added = interim
+        .filter((slot) => !regular.backups.some((each) => each.slot === slot))
+        .map(interimAt);
+      const catalog = {
+        ...regular,
+        backups: [...regular.backups, ...added].toSorted((a, b) => a.slot - b.slot),
+      };
+      const old = expired(catalog, { backups, days: 0 }, Infinity);
+      const kept = {
+        backups: catalog.backups.filter((each) => !old.backups.includes(each)),
+        log: catalog.log.filter((each) => !old.log.includes(each)),
+      };
+      const newest = regular.backups.slice(-backups);
+      assert.deepEqual(
+        kept.backups.filter((each) => !added.includes(each)),
+        newest,
+      );
+      assert.equal(kept.backups.at(-1), catalog.backups.at(-1));
+      for (const day of DAYS.filter((each) => each >= (newest[0]?.slot ?? 0)))
+        assert.equal(isRestorable(kept, day), isRestorable(catalog, day));
+    }),
+    { numRuns: 300 },
+  );
+});
+
+test('only the two newest interim backups stay, and one that ends a gap', () => {
+  const backups = [backupAt(1), ...[3, 6, 7, 8, 9].map(interimAt)];
+  const log = [
+    { first: 2, last: 4, timeMs: 4 * DAY_MS },
+    { first: 7, last: 9, timeMs: 9 * DAY_MS },
+  ];
+  const old = expired({ backups, log }, { backups: 1, days: 0 }, Infinity);
+  assert.deepEqual(
+    old.backups.map(({ name }) => name),
+    ['3', '7'],
   );
 });
 

@@ -35,6 +35,15 @@ export interface Retention {
 
 const DAY_MS = 86_400_000;
 
+/** The request ID of a backup that only shortens the replay of a restore. */
+export const INTERIM_REQUEST = 'interim';
+/** A restore may be reading the newest interim backup when the next one arrives. */
+const INTERIM_BACKUPS_KEPT = 2;
+
+export function isInterim({ requests }: ArchivedBackup): boolean {
+  return requests.includes(INTERIM_REQUEST);
+}
+
 export function isEmpty({ first, last }: LogSpan): boolean {
   return last < first;
 }
@@ -99,17 +108,33 @@ export function backupsFor({ backups, log }: Catalog, timeMs: number): ArchivedB
 /**
  * The files that the retention policy no longer needs. Days are counted back from the newest backup, or from
  * `nowMs` if that is earlier, so a wrong clock of either the archiver or the cluster cannot cause deletions.
+ * Interim backups do not count, so they never shorten the restorable period.
  */
-export function expired({ backups, log }: Catalog, retention: Retention, nowMs: number): Catalog {
+export function expired(catalog: Catalog, retention: Retention, nowMs: number): Catalog {
+  const { log } = catalog;
+  const backups = catalog.backups.filter((backup) => !isInterim(backup));
   const newestMs = Date.parse(backups.at(-1)?.time ?? '');
   const sinceMs = retention.days === 0 ? newestMs : Math.min(newestMs, nowMs) - retention.days * DAY_MS;
   const oldestByDays = backups.findLastIndex(({ time }) => Date.parse(time) <= sinceMs);
   const count = Math.max(0, Math.min(backups.length - retention.backups, oldestByDays));
   const slot = backups[count]?.slot ?? 0;
+  const old = new Set([...backups.slice(0, count), ...spareBackups(catalog).slice(0, -INTERIM_BACKUPS_KEPT)]);
   return {
-    backups: backups.slice(0, count),
+    backups: catalog.backups.filter((backup) => old.has(backup) || (isInterim(backup) && backup.slot < slot)),
     log: log.filter((span, index) => span.last < slot || isSuperseded(span, log[index + 1])),
   };
+}
+
+/** The interim backups whose state an earlier backup and the log can restore too, oldest first. */
+function spareBackups({ backups, log }: Catalog): ArchivedBackup[] {
+  const catalog = { backups, log: joined(log) };
+  const spare: ArchivedBackup[] = [];
+  let reached = -1;
+  for (const backup of backups) {
+    if (isInterim(backup) && backup.slot <= reached) spare.push(backup);
+    else reached = reachOf(catalog, backup).last;
+  }
+  return spare;
 }
 
 /** An empty file only records that time has passed, which a later file with the same first slot does too. */

@@ -172,8 +172,8 @@ export class ClusterArchive {
   async prune(retention: Retention): Promise<Pruning> {
     const catalog = await this.list();
     const old = expired(catalog, retention, Date.now());
-    const names = catalog.backups.map(({ name }) => name);
-    const published = names.splice(0, old.backups.length);
+    const published = old.backups.map(({ name }) => name);
+    const names = catalog.backups.map(({ name }) => name).filter((name) => !published.includes(name));
     // This includes backups that were never published. Another archiver may still be verifying a newer one.
     const [oldestKept = ''] = names.toSorted();
     const older = (await this.#destination.list(this.#backups))

@@ -62,6 +62,9 @@ export class LogFollower {
   /** The newest entry, which is used to check that a replica has the same history. */
   #newest: Entry | undefined;
   #source: ReplicaReader | undefined;
+  /** The `appliedWork` in the last piece from the source. */
+  #sourceWork = 0;
+  #work = 0;
 
   constructor(archive: ClusterArchive, events: LogEvents) {
     this.archive = archive;
@@ -80,6 +83,11 @@ export class LogFollower {
   /** How far the time of the last file was ahead of the clock of its archiver. */
   get leadMs(): number {
     return this.#writtenLeadMs;
+  }
+
+  /** The work of the entries that the cluster has applied while this process was following it. */
+  get work(): number {
+    return this.#work;
   }
 
   get isFull(): boolean {
@@ -144,6 +152,9 @@ export class LogFollower {
       if (piece.end !== undefined) this.#leadMs = Math.ceil(piece.end.timeMs - clockMs);
       await this.#recorder.update(replica, span.last, piece);
       const isAtEnd = this.#add(span, piece);
+      // Each process of a replica counts from 0.
+      if (!isNew) this.#work += Math.max(0, piece.appliedWork - this.#sourceWork);
+      this.#sourceWork = piece.appliedWork;
       this.#source = replica;
       return isAtEnd;
     } catch (error) {

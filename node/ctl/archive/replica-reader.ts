@@ -1,7 +1,7 @@
 /** The archiver's requests to replicas. Failures are `CommandFailure`s. */
 import type { BackupStream } from '../../lib/admin-api/backup-download.ts';
 import type { HttpResponse } from '../../lib/admin-api/http-client.ts';
-import { DIGEST_HEADER, SUPPORTS_HEADER } from '../../lib/admin-api/log-headers.ts';
+import { DIGEST_HEADER, SUPPORTS_HEADER, WORK_HEADER } from '../../lib/admin-api/log-headers.ts';
 import type { ReplicaStatus } from '../../lib/admin-api/replica-status.ts';
 import { decodeEntries } from '../../src/codec/entry-records.ts';
 import type { Slot } from '../../src/paxos/ballot.ts';
@@ -31,6 +31,8 @@ export interface LogPiece {
   readonly end: LogPosition | undefined;
   /** The rolling digest after these entries, if the replica knows it. */
   readonly digest: string | undefined;
+  /** See `WORK_HEADER`. It is 0 for releases up to 0.6.0. */
+  readonly appliedWork: number;
 }
 
 /**
@@ -127,6 +129,7 @@ export function logPieceOf(
     entries: decodeEntries(body, from),
     end,
     digest: headers[DIGEST_HEADER]?.toString(),
+    appliedWork: Number(headers[WORK_HEADER] ?? 0),
   };
 }
 

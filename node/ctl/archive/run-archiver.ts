@@ -20,6 +20,7 @@ const STOP_MS = 8_000;
 const KEEP_MAX = 1_000;
 const KEEP_DAYS_MAX = 3_650;
 const LOG_INTERVAL_MS_MAX = 600_000;
+const REPLAY_MS_MAX = 86_400_000;
 const TOKEN_BYTES_MIN = 16;
 
 export async function runArchiver({ line, connections, signal }: Invocation): Promise<void> {
@@ -39,6 +40,7 @@ export async function runArchiver({ line, connections, signal }: Invocation): Pr
       days: line.integer('keep-days', 0, KEEP_DAYS_MAX),
     },
     logIntervalMs: line.durationMs('log-interval', 1, LOG_INTERVAL_MS_MAX) ?? 0,
+    replayMsMax: line.durationMs('replay-time', 1, REPLAY_MS_MAX) ?? 0,
     connect: () => (current = renewed(current, () => new Connections(line, process.env), warn)),
     logger,
     stop: signal,

@@ -11,6 +11,7 @@ import { parseQuery, splitTarget } from '../../src/servers/http/transport/query.
 import { sendJson } from '../../src/servers/http/transport/responses.ts';
 import { application, onlyMethods } from '../../src/servers/http/transport/routes.ts';
 import type { Archiver } from './archiver.ts';
+import { INTERIM_REQUEST } from './catalog.ts';
 import { metricsOf } from './metrics.ts';
 
 const OPEN = new Set(['/livez', '/metrics', '/v1/status']);
@@ -42,6 +43,7 @@ export function statusServer(archiver: Archiver, host: string, tokens: SecretFil
           const id = parseQuery(splitTarget(request.url).query, ['request']).get('request') ?? randomUUID();
           if (!REQUEST_ID.test(id))
             throw new InvalidInput('request', id, 'must be 1 to 128 printable ASCII characters');
+          if (id === INTERIM_REQUEST) throw new InvalidInput('request', id, 'is reserved for the archiver');
           if (archiver.requestBackup(id)) sendJson(response, 202, { request: id, ...archiver.status() });
           else
             sendProblem(

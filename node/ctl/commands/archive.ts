@@ -29,6 +29,12 @@ export const ARCHIVE: Command = {
       help: 'also keep the files needed to restore the last N days; with 0, only --keep counts',
       fallback: '7',
     },
+    {
+      name: 'replay-time',
+      value: 'TIME',
+      help: 'make an interim backup when a restore would replay for longer',
+      fallback: '1m',
+    },
     { name: 'log-interval', value: 'TIME', help: 'how often to write a log file', fallback: '5s' },
     {
       name: 'port',

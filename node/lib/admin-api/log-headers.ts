@@ -16,3 +16,5 @@ export const SUPPORTS_HEADER = 'paxoskv-supports';
 export const DIGEST_HEADER = 'paxoskv-digest';
 /** In a response: how many milliseconds the request waited before `PaxosKV-Time` was read. */
 export const WAITED_HEADER = 'paxoskv-waited-ms';
+/** In a response: the work of all entries that the replica's process has applied. See `replayMs`. */
+export const WORK_HEADER = 'paxoskv-work';

@@ -2,7 +2,7 @@
 import { SESSION_LIMITS } from '../../src/kv/state/session-limits.ts';
 import { VERSION } from '../../src/paxos/cluster-version.ts';
 import { type Timing, TIMING } from '../../src/paxos/timing.ts';
-import { type ClusterOptions, drawClusterOptions } from '../machine/cluster-options.ts';
+import { type ClusterOptions, drawClusterOptions, SHORT_REPLAYS } from '../machine/cluster-options.ts';
 import type { Random } from '../random.ts';
 import { beginRun, type CountedResult, type RunContext, within } from '../run-context.ts';
 import { WallClocks } from './wall-clocks.ts';
@@ -57,7 +57,9 @@ export function drawGroupOptions(
     segmentBytes: (trims ? 4 : 16) * 1024,
     watchLimits: { ...options.watchLimits, historyEventsMax: 10, historyBytesMax: 4_096 },
     snapshotSizes: {
-      everyBytes: trims ? 3_000 : random.pick([8_000, 30_000]),
+      ...(trims
+        ? { everyBytes: 3_000 }
+        : random.pick([{ everyBytes: 8_000, ...SHORT_REPLAYS }, { everyBytes: 30_000 }])),
       logRetainedBytes: trims ? 0 : 1_000_000,
       pieceBytes: random.pick([1_000, 8_000]),
     },

@@ -6,6 +6,7 @@ import { SESSION_BYTES, SESSION_LIMITS, type SessionLimits } from '../../src/kv/
 import { type Timing, TIMING } from '../../src/paxos/timing.ts';
 import { VERSION, VERSION_OLDEST } from '../../src/paxos/cluster-version.ts';
 import type { SnapshotSizes } from '../../src/storage/snapshot/keeper.ts';
+import type { SnapshotIntervals } from '../../src/storage/snapshot/taker.ts';
 import { WATCH_LIMITS, type WatchLimits } from '../../src/watch/limits.ts';
 import type { Random } from '../random.ts';
 
@@ -51,8 +52,15 @@ const DATA_QUOTA_CHOICES = [undefined, undefined, undefined, 2_000, 3_000];
 const SEGMENT_BYTES_CHOICES = [4 * 1024, 4 * 1024, 8 * 1024, 32 * 1024];
 /** From zero, so that a lagging replica must fetch entries, to the production value. */
 const WINDOW_BYTES_CHOICES = [0, 0, 2_000, 16 * 1024 * 1024];
+/** A few commands make a snapshot due, which often begins only after the log has stopped growing. */
+export const SHORT_REPLAYS = { replayMsMin: 0.05, restMsMin: 400 };
 /** From a snapshot every few slots, which keeps all replicas busy, to a handful per run. */
-const SNAPSHOT_EVERY_CHOICES = [500, 2_000, 8_000, 32_000];
+const SNAPSHOT_INTERVAL_CHOICES: readonly SnapshotIntervals[] = [
+  { everyBytes: 500 },
+  { everyBytes: 2_000 },
+  { everyBytes: 8_000, ...SHORT_REPLAYS },
+  { everyBytes: 32_000 },
+];
 /** The choices range from nothing, so that a lagging replica needs a snapshot, to more than a run writes. */
 const LOG_RETAINED_CHOICES = [0, 0, 0, 8_000, 1_000_000];
 /** A simulated snapshot is a few kilobytes long, so it takes either one piece or many. */
@@ -132,7 +140,7 @@ export function drawClusterOptions(random: Random): ClusterOptions {
       revisionBytesMax: random.pick(REVISION_BYTES_CHOICES),
     },
     snapshotSizes: {
-      everyBytes: random.pick(SNAPSHOT_EVERY_CHOICES),
+      ...random.pick(SNAPSHOT_INTERVAL_CHOICES),
       logRetainedBytes: random.pick(LOG_RETAINED_CHOICES),
       pieceBytes: random.pick(SNAPSHOT_PIECE_CHOICES),
     },

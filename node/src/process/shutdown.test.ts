@@ -9,7 +9,7 @@ interface Running {
   /** What has happened so far. */
   readonly events: string[];
   /** Completes a part. */
-  readonly complete: (part: 'leave' | 'closeServers' | 'closeRest') => void;
+  readonly complete: (part: 'leave' | 'closeServers' | 'prepareRestart' | 'closeRest') => void;
 }
 
 function run(
@@ -17,6 +17,7 @@ function run(
   drainMs: number,
   startTimer = startRealTimer,
   isCancellingWaits = (): boolean => false,
+  needsSnapshot = false,
 ): Running {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const events: string[] = [];
@@ -31,6 +32,7 @@ function run(
     leave: part('leave'),
     isCancellingWaits,
     closeServers: part('closeServers'),
+    prepareRestart: needsSnapshot ? part('prepareRestart') : (done) => done(),
     stop: () => events.push('stop'),
     closeRest: part('closeRest'),
     notice: () => undefined,
@@ -166,4 +168,29 @@ for (const drainMs of [0, 5_000]) {
       assert.deepEqual(events, ['leave', ...CLOSED.slice(0, 3)]);
     });
   }
+}
+
+const ENDS_OF_LAST_SNAPSHOT: Record<string, (t: TestContext, running: Running) => void> = {
+  'it is complete': (_, { complete }) => complete('prepareRestart'),
+  'a supervisor would soon kill the process': (t) => pass(t, 1_000),
+  'a second signal arrives': (_, { shutdown }) => shutdown.request(),
+  'the replica halts': (_, { shutdown }) => shutdown.noteHalt(),
+  'the replica ends': (_, { shutdown }) => shutdown.end(0),
+};
+
+for (const [name, end] of Object.entries(ENDS_OF_LAST_SNAPSHOT)) {
+  test(`it waits for the last snapshot until ${name}`, (t) => {
+    const running = run(t, 0, startRealTimer, () => false, true);
+    const { shutdown, events, complete } = running;
+    shutdown.request();
+    complete('leave');
+    complete('closeServers');
+    pass(t, 6_500);
+    assert.deepEqual(events, ['leave', 'closeServers', 'prepareRestart']);
+    end(t, running);
+    assert.deepEqual(events.slice(3), ['stop', 'closeRest']);
+    complete('prepareRestart');
+    complete('closeRest');
+    assert.deepEqual(events.slice(3), ['stop', 'closeRest', 'exit 0']);
+  });
 }

@@ -5,8 +5,9 @@
  * 2. Keep serving until the drain time is over.
  * 3. Close the servers for clients, which finish the requests in flight and cancel the blocked ones.
  * 4. Wait until those cancellations are in the log.
- * 5. Stop the replica.
- * 6. Close the admin port, the links and the log.
+ * 5. Take a last snapshot, if that shortens the next start.
+ * 6. Stop the replica.
+ * 7. Close the admin port, the links and the log.
  *
  * Each step has a time limit. Steps 1 and 3 wait longer while a replica is busy, but only as long as a
  * supervisor can be expected to wait. A second signal skips the waiting.
@@ -22,7 +23,7 @@ import { CLOSING_SERVICE_MS_MAX } from '../servers/resp/limits.ts';
 export const IN_FLIGHT_MS_MAX = CLOSING_SERVICE_MS_MAX + 2_000;
 
 /**
- * Steps 1 and 3 end at the latest this long after the drain time, in real time. Under sustained load some
+ * Steps 1 and 5 end at the latest this long after the drain time, in real time. Under sustained load some
  * replica may always be busy, and supervisors are told to send SIGKILL 10 s after the drain time.
  */
 const LEAVE_OVERTIME_MS_MAX = 3_000;
@@ -39,6 +40,8 @@ export interface ShutdownParts {
   /** Completes when all responses are sent. */
   readonly closeServers: Close;
   readonly isCancellingWaits: () => boolean;
+  /** Completes when the last snapshot is durable, has failed, or is not needed. */
+  readonly prepareRestart: Close;
   /** Stops the replica; open requests get an error. */
   readonly stop: () => void;
   readonly closeRest: Close;
@@ -48,9 +51,10 @@ export interface ShutdownParts {
 
 export class Shutdown {
   readonly #parts: ShutdownParts;
-  #stage: 'running' | 'leaving' | 'closing' | 'stopped' = 'running';
+  #stage: 'running' | 'leaving' | 'closing' | 'saving' | 'stopped' = 'running';
   #code = 0;
   #isHalted = false;
+  #hasClosedServers = false;
   #cancelTimer: (() => void) | undefined;
   #cancelDeadline: (() => void) | undefined;
 
@@ -81,6 +85,7 @@ export class Shutdown {
   noteHalt(): void {
     this.#isHalted = true;
     if (this.#stage === 'leaving') this.#close();
+    else if (this.#stage === 'saving') this.#stop();
   }
 
   #leave(): void {
@@ -88,7 +93,8 @@ export class Shutdown {
     const { drainMs, leave, notice } = this.#parts;
     const sinceMs = performance.now();
     this.#cancelDeadline = startRealTimer(() => {
-      notice('shutting down: no time is left to wait for the requests in flight');
+      const awaited = this.#stage === 'saving' ? 'the last snapshot' : 'the requests in flight';
+      notice(`shutting down: no time is left to wait for ${awaited}`);
       this.#stop();
     }, drainMs + STOP_OVERTIME_MS_MAX);
     this.#cancelTimer = startRealTimer(() => {
@@ -114,12 +120,22 @@ export class Shutdown {
   }
 
   #finish(): void {
-    const { isCancellingWaits, closeRest, exit } = this.#parts;
-    if (this.#stage === 'closing' && !this.#isHalted && isCancellingWaits()) {
+    const { isCancellingWaits, prepareRestart } = this.#parts;
+    const isWorking = this.#stage === 'closing' && !this.#isHalted;
+    if (isWorking && isCancellingWaits()) {
       startRealTimer(() => this.#finish(), TICK_MS);
       return;
     }
-    this.#stop();
+    this.#hasClosedServers = true;
+    if (this.#stage === 'stopped') return this.#closeRest();
+    if (!isWorking) return this.#stop();
+    this.#cancelTimer?.();
+    this.#stage = 'saving';
+    prepareRestart(() => this.#stop());
+  }
+
+  #closeRest(): void {
+    const { closeRest, exit } = this.#parts;
     closeRest(() => exit(this.#code));
   }
 
@@ -129,5 +145,6 @@ export class Shutdown {
     this.#cancelDeadline?.();
     this.#stage = 'stopped';
     this.#parts.stop();
+    if (this.#hasClosedServers) this.#closeRest();
   }
 }

@@ -10,6 +10,7 @@ import { execute } from '../../testing/keys-of-all-types.ts';
 import { RealOperator } from '../../testing/operator.ts';
 import { paxosctlAt } from '../../testing/paxosctl.ts';
 import { RealCluster } from '../../testing/real-cluster.ts';
+import { RespConnection } from '../../testing/resp-connection.ts';
 import { scratchDirectory } from '../../testing/scratch-directory.ts';
 import { destinationAt, replyAt } from './testing/past-state.ts';
 import { RunningArchiver } from './testing/running-archiver.ts';
@@ -77,6 +78,38 @@ test('by default, requested backups do not displace the history of the last days
   const status = await archiver.caughtUp();
   assert.equal(status.backups.length, 4);
   assert.equal(status.windows[0]?.from, windows[0]?.from);
+});
+
+test('a long replay causes interim backups, which displace only each other', async (t) => {
+  const [cluster, to] = [await RealCluster.start(t, 1), scratchDirectory()];
+  const options = ['--to', to, '--keep=1', '--keep-days=0', '--replay-time=100ms'];
+  const archiver = await RunningArchiver.start(t, cluster, options);
+  const { backups, windows } = await archiver.caughtUp();
+  const client = await RespConnection.open(cluster.address(0).redisPort);
+  t.after(() => client.close());
+  const slots: number[] = [];
+  for (let round = 1; round <= 4; round += 1) {
+    // The entry is short, but runs 50,000 commands.
+    await client.ask('EVAL', "for i = 1, 50000 do redis.call('INCR', 'n') end", '0');
+    const status = await archiver.until(
+      `backup ${round} follows the script`,
+      (each) => (each.backups.at(-1)?.slot ?? 0) > (slots.at(-1) ?? backups[0]?.slot ?? Infinity),
+    );
+    assert.deepEqual(status.backups.at(-1)?.requests, ['interim']);
+    slots.push(status.backups.at(-1)?.slot ?? 0);
+  }
+  await client.ask('SET', 'cheap', 'write');
+  await archiver.caughtUp();
+  const status = await archiver.until('older interim backups are gone', (each) => each.backups.length === 3);
+  assert.deepEqual(
+    status.backups.map(({ slot }) => slot),
+    [backups[0]?.slot, ...slots.slice(-2)],
+  );
+  assert.deepEqual(
+    status.windows.map(({ from }) => from),
+    [windows[0]?.from],
+  );
+  assert.equal((await fetch(`${archiver.url}/v1/backups?request=interim`, { method: 'POST' })).status, 400);
 });
 
 test('a gap is reported and ended by a new backup, and moments before it stay', async (t) => {

@@ -12,8 +12,6 @@ export interface ScriptHost {
   readonly affordableBytes: number;
   /** Is told how much memory a script of the log is taking. */
   readonly onFootprint?: FootprintListener;
-  /** A script or a transaction of the log has done this much work, which a replay would repeat. */
-  readonly onWork?: (units: number) => void;
   /** The current request is about to hold this much memory. */
   readonly onExpected?: ((bytes: number) => void) | undefined;
   /** A script has finished or has been compiled, and no longer needs this much memory. */

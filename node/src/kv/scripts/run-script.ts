@@ -143,7 +143,6 @@ export function withinBudget<Result extends Reply | object>(
   running = undefined;
   host.onGarbage?.(usedBytes);
   store.work.charge(Math.max(0, usedSteps - client.storeSteps) / STEPS_PER_WORK);
-  if (!isReading && !store.units.isInTransaction) host.onWork?.(usedSteps / STEPS_PER_WORK);
   if (exceeded === undefined) return outcome as Result;
   // The script has run to its end, so it is not throttled as a runaway.
   if (exceeded === CEILING_REACHED) return OVER_CEILING;

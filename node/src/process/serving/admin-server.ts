@@ -78,6 +78,7 @@ export function makeAdminServer(setup: Needs, parts: AdminServerParts): AdminSer
     feed,
     retention: new SharedRetention(replica.snapshots.retention, replica.peerQueries),
     digests: monitor.digests,
+    appliedWork: () => replica.snapshots.appliedWork,
     backups: replica.backups,
     contentChecks: replica.contentChecks,
     disconnectClients: () => disconnectClients(setup, clientServers),

@@ -39,6 +39,8 @@ export function prepareToStop(
     isCancellingWaits: () => replica.clients.isCancellingWaits,
     startTimer,
     closeServers: (done) => servers.clients.close(done, startTimer),
+    // The answer comes within a turn of the replica, which must end before the replica stops.
+    prepareRestart: (done) => replica.snapshots.prepareRestart(() => void setImmediate(done)),
     stop,
     closeRest: (done) => {
       const rest = [servers.admin, peers.links, tracing, copyCheck].filter((part) => part !== undefined);

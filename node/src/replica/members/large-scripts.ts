@@ -5,9 +5,6 @@
  *
  * - A replica takes one soon after a large script, in case it is restarted with less memory.
  * - A peer that catches up is offered one instead of a script that it cannot afford.
- *
- * A snapshot also spares restarts and peers the work of long scripts and transactions, runaway ones included,
- * which take only a few bytes of the log.
  */
 import type { Observer } from '../../events/replica-events.ts';
 import type { RequestGuard } from '../../flow/guard/pressure.ts';
@@ -23,16 +20,6 @@ const MIB = 1024 * 1024;
 const SNAPSHOT_INTERVAL_MS = 10_000;
 /** With more data, snapshots are expensive, and the replica cannot be made small anyway. */
 const SNAPSHOT_DATA_BYTES_MAX = 256 * MIB;
-
-/**
- * Scripts and transactions with less work than this (a few milliseconds) are left to the regular snapshots,
- * which the growth of the log triggers.
- */
-const LONG_WORK_MIN = 1_000;
-/** Replaying less work than this (about a second) is not worth a snapshot. */
-const SNAPSHOT_WORK_MIN = 250_000;
-/** A snapshot of this many bytes of data takes as long as one unit of work. */
-const SNAPSHOT_BYTES_PER_WORK = 512;
 
 type Snapshots = Pick<SnapshotKeeper, 'request'>;
 
@@ -59,8 +46,6 @@ export class LargeScripts implements ScriptHost {
   readonly #unseenThrough: Slot;
   #lastWarnedSlot: Slot = 0;
   #wantsSnapshot = false;
-  /** The work of long scripts and transactions since this class last requested a snapshot. */
-  #longWork = 0;
   #nextSnapshotAtMs = Number.NEGATIVE_INFINITY;
   #snapshot: 'idle' | 'requested' | 'failed' = 'idle';
 
@@ -94,20 +79,11 @@ export class LargeScripts implements ScriptHost {
     this.#observe({ kind: 'notice', name: 'script-too-large', text, slot });
   };
 
-  readonly onWork = (units: number): void => {
-    if (units >= LONG_WORK_MIN) this.#longWork += units;
-  };
-
-  /** Takes a snapshot after a large script, or when a replay would take longer than the snapshot. */
+  /** Takes a snapshot after a large script. */
   review(nowMs: number, snapshots: Snapshots): void {
-    if (!this.#wantsSnapshot && this.#longWork < SNAPSHOT_WORK_MIN) return;
-    if (nowMs < this.#nextSnapshotAtMs || this.#snapshot === 'requested') return;
-    const { usedBytes } = this.#applier.store.quota;
-    const isDue =
-      (this.#wantsSnapshot && usedBytes <= SNAPSHOT_DATA_BYTES_MAX) ||
-      this.#longWork >= Math.max(SNAPSHOT_WORK_MIN, usedBytes / SNAPSHOT_BYTES_PER_WORK);
+    if (!this.#wantsSnapshot || nowMs < this.#nextSnapshotAtMs || this.#snapshot === 'requested') return;
     this.#wantsSnapshot = false;
-    if (!isDue) return;
+    if (this.#applier.store.quota.usedBytes > SNAPSHOT_DATA_BYTES_MAX) return;
     this.#nextSnapshotAtMs = nowMs + SNAPSHOT_INTERVAL_MS;
     this.#request(snapshots);
   }
@@ -134,7 +110,6 @@ export class LargeScripts implements ScriptHost {
 
   #request(snapshots: Snapshots): void {
     this.#snapshot = 'requested';
-    this.#longWork = 0;
     // The keeper logs a failure of the disk.
     snapshots.request((error) => (this.#snapshot = error === undefined ? 'idle' : 'failed'));
   }

@@ -15,6 +15,7 @@ import {
   WAIT_HEADER,
   WAIT_MS_MAX,
   WAITED_HEADER,
+  WORK_HEADER,
 } from '../../../lib/admin-api/log-headers.ts';
 import { catchUp } from '../replica-as-user.ts';
 import { entryRecord } from '../../codec/wal-record.ts';
@@ -52,6 +53,7 @@ export interface LogEntriesParts {
   readonly log: ReadableLog;
   readonly feed: Pick<LogFeed, 'wait' | 'read'>;
   readonly digests: DigestHistory;
+  readonly appliedWork: () => number;
   readonly retention: Pick<LogRetention, 'hold'>;
   readonly replication: Pick<ReplicationApi, 'noteReader'>;
 }
@@ -90,6 +92,7 @@ export function addLogEntriesRoute(
         confirmTime(replica, (timeMs) => {
           const status = replica.status();
           response.set({ 'Cache-Control': 'no-store', 'PaxosKV-Cluster': status.cluster ?? '' });
+          response.setHeader(WORK_HEADER, Math.floor(parts.appliedWork()));
           if (timeMs !== undefined) response.set({ 'PaxosKV-Slot': status.applied, 'PaxosKV-Time': timeMs });
           sendEntries(parts, from, status, response);
         });

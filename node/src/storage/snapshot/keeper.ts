@@ -31,17 +31,13 @@ import { SnapshotFetcher, type SnapshotInstaller } from './fetcher.ts';
 import { FileRepair } from './file-repair.ts';
 import { SnapshotServer } from './server.ts';
 import { nextSnapshotBytes, referredBytes } from './space.ts';
-import { type LogGrowth, type SnapshotHistory, SnapshotTaker } from './taker.ts';
+import { type LogGrowth, type SnapshotHistory, type SnapshotIntervals, SnapshotTaker } from './taker.ts';
 
 /** How often files that are kept for peers are reviewed between two snapshots. */
 const REVIEW_MS = 1_000;
 
 /** The simulator uses tiny sizes, so that snapshots are taken and needed constantly. */
-export interface SnapshotSizes {
-  /** The minimum growth of the log between two snapshots. */
-  readonly everyBytes: number;
-  /** The growth up to which overwrites may postpone a snapshot. Without it, they never do. */
-  readonly postponedBytesMax?: number;
+export interface SnapshotSizes extends SnapshotIntervals {
   /** How much of the log is retained for slightly lagging peers, although a snapshot covers it. */
   readonly logRetainedBytes: number;
   /** The size of the pieces that a peer requests. */
@@ -101,6 +97,7 @@ export class SnapshotKeeper {
   #catchUpNeeds: CatchUpNeeds = { retainedBytes: 0, bytesPerMsMax: Infinity };
   /** When to see again whether peers still need what has been kept for them. */
   #reviewAtMs = Infinity;
+  #appliedWork = 0;
 
   constructor(options: SnapshotKeeperOptions) {
     this.#options = options;
@@ -173,14 +170,25 @@ export class SnapshotKeeper {
     return this.#catchUpNeeds.bytesPerMsMax;
   }
 
+  /** The work of all entries that this process has applied since it began to serve. */
+  get appliedWork(): number {
+    return this.#appliedWork;
+  }
+
   /** Records that an entry of this size and work has been applied. */
   noteApplied(bytes: number, work: number): void {
+    this.#appliedWork += work;
     this.#taker.noteApplied(bytes, work);
   }
 
   /** See `SnapshotTaker.request`. */
   request(done: Done<Slot>): void {
     this.#taker.request(done);
+  }
+
+  /** See `SnapshotTaker.prepareRestart`. */
+  prepareRestart(done: () => void): void {
+    this.#taker.prepareRestart(done);
   }
 
   /** Starts a snapshot if one is due, and retries stalled fetches. Called at the end of every turn. */

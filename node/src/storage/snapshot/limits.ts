@@ -6,13 +6,19 @@
  */
 export const SNAPSHOT_EVERY_BYTES_MIN = 64 * 1024 * 1024;
 
-/**
- * A short entry, such as the call of a script, can take long to replay. A snapshot is therefore also due
- * after this much work (see `WorkMeter`), which equals about two million simple writes.
- */
-export const SNAPSHOT_EVERY_WORK_MIN = 4_000_000;
-/** With more data, that work grows in this proportion, so that snapshots take a bounded share of the time. */
-export const SNAPSHOT_BYTES_PER_WORK = 16;
+/** A snapshot is also due when a start would replay for this long, which is about as long as any start takes. */
+export const SNAPSHOT_REPLAY_MS_MIN = 750;
+/** With more data, the replay must take this many times as long as writing the snapshot. */
+export const SNAPSHOT_REPLAY_FACTOR = 2;
+/** Such a snapshot follows the previous one by at least this time, because its syncs delay those of the log. */
+export const SNAPSHOT_REST_MS_MIN = 10_000;
+/** With more data, the rest is this many times as long as the snapshot, which thus takes at most 5% of the time. */
+export const SNAPSHOT_REST_FACTOR = 20;
+
+/** A replica that shuts down takes a last snapshot if that saves at least this much of a replay. */
+export const LAST_SNAPSHOT_REPLAY_MS_MIN = 150;
+/** It does not begin one that is expected to take longer than this, because a supervisor would not wait. */
+export const LAST_SNAPSHOT_MS_MAX = 3_000;
 
 /**
  * Clients that overwrite the same keys quickly would cause a snapshot every second or two. Such a snapshot is

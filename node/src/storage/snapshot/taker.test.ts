@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { queued } from '../../kv/testing/commands.arbitrary.ts';
+import { NOTHING_COLD } from '../../kv/heap/cold/cold-tier.ts';
 import { Store } from '../../kv/store.ts';
 import type { ReplicaId } from '../../paxos/ballot.ts';
+import { VERSION } from '../../paxos/cluster-version.ts';
 import { Paxos } from '../../paxos/paxos.ts';
 import { configuration } from '../../paxos/testing/members.ts';
 import { TIMING } from '../../paxos/timing.ts';
@@ -18,6 +20,8 @@ import { type LogGrowth, SnapshotTaker } from './taker.ts';
 const MEMBERS: readonly ReplicaId[] = [1, 2, 3];
 const EVERY_BYTES = 10_000;
 const STEP_BYTES = 100;
+const WORK_PER_MS = 300;
+const SECOND_OF_WORK = 1_000 * WORK_PER_MS;
 
 interface Member {
   readonly self: ReplicaId;
@@ -43,6 +47,7 @@ class Cluster {
   readonly memory = { dataBytes: 2 ** 30, copiesBytes: 2 ** 27 };
   readonly memoryPressure = { isHigh: false };
   throttle = (resume: () => void): void => resume();
+  nowMs = 0;
   #grownBytes = 0;
 
   static async start(replayed = { bytes: 0, work: 0 }): Promise<Cluster> {
@@ -68,7 +73,7 @@ class Cluster {
         },
       ),
       outbox: new Outbox({ send: lost, sendBulk: lost }, observe),
-      clock: { nowMs: () => 0 },
+      clock: { nowMs: () => this.nowMs },
       observe,
       throttle: (resume: () => void) => this.throttle(resume),
       defer: setImmediate,
@@ -94,6 +99,7 @@ class Cluster {
   async grow(bytes: number, isKept = false, stepWork = 0): Promise<void> {
     for (const end = this.#grownBytes + bytes; this.#grownBytes < end;) {
       this.#grownBytes += STEP_BYTES;
+      this.nowMs += stepWork / WORK_PER_MS;
       const state = {
         applied: this.#grownBytes,
         epoch: { round: 1, replica: 1 },
@@ -103,9 +109,19 @@ class Cluster {
       for (const { applier, taker, emptyStore } of this.members) {
         applier.takeOver(state, isKept ? storeOf(this.#grownBytes) : emptyStore);
         taker.noteApplied(STEP_BYTES, stepWork);
-        taker.takeIfDue(0);
+        taker.takeIfDue(this.nowMs);
       }
       await settle();
+    }
+  }
+
+  /** Lets time pass while the log does not grow. */
+  async idle(durationMs: number): Promise<void> {
+    for (let step = 0; step < 20; step += 1) {
+      this.nowMs += durationMs / 20;
+      for (const { taker } of this.members) taker.takeIfDue(this.nowMs);
+      do await settle();
+      while (this.members.some(({ taker }) => taker.history.runningMs !== undefined));
     }
   }
 
@@ -156,17 +172,69 @@ test('the repair of a segment does not wait for an entry that the peers cannot c
   assert.deepEqual(cluster.taken.get(self), [STEP_BYTES, 2 * STEP_BYTES]);
 });
 
-test('entries that are short but slow make snapshots due, one replica after the other', async () => {
+test('entries that are short but slow make a snapshot due every 10 s, one replica after the other', async () => {
   const cluster = await Cluster.start();
-  await cluster.grow(EVERY_BYTES, false, 150_000);
-  for (const taken of cluster.taken.values()) assert.ok(taken.length >= 3 && taken.length <= 4);
+  await cluster.grow(90 * STEP_BYTES, false, SECOND_OF_WORK / 2);
+  for (const taken of cluster.taken.values()) assert.ok(taken.length >= 4 && taken.length <= 5);
   assert.ok(cluster.nearest(0) >= 5 * STEP_BYTES);
 });
 
+test('a replica that falls idle after a burst takes one snapshot of all of it, unless the replay is short', async () => {
+  const cluster = await Cluster.start();
+  await cluster.grow(STEP_BYTES, false, SECOND_OF_WORK / 10);
+  await cluster.idle(3_600_000);
+  assert.deepEqual([...cluster.taken.values()].flat(), []);
+  await cluster.grow(4 * STEP_BYTES, false, SECOND_OF_WORK);
+  await cluster.idle(60_000);
+  for (const taken of cluster.taken.values()) assert.deepEqual(taken, [2 * STEP_BYTES, 5 * STEP_BYTES]);
+});
+
 test('the work that a start has replayed counts towards the next snapshot', async () => {
-  const cluster = await Cluster.start({ bytes: STEP_BYTES, work: 3_900_000 });
-  await cluster.grow(5 * STEP_BYTES, false, 150_000);
-  for (const taken of cluster.taken.values()) assert.equal(taken.length, 1);
+  const cluster = await Cluster.start({ bytes: STEP_BYTES, work: SECOND_OF_WORK });
+  await cluster.grow(STEP_BYTES);
+  await cluster.idle(60_000);
+  for (const taken of cluster.taken.values()) assert.deepEqual(taken, [STEP_BYTES]);
+});
+
+test('a gigabyte is saved only for a long replay and after a long rest, unless its values are cold', async (t) => {
+  const cluster = await Cluster.start();
+  const { applier, core, taker, emptyStore } = cluster.members[0] as Member;
+  await cluster.grow(STEP_BYTES);
+  t.mock.getter(emptyStore.quota, 'usedBytes', () => 1e9);
+  const takes = async (workSeconds: number, seconds: number): Promise<boolean> => {
+    const { taken } = taker.history;
+    applier.takeOver({ ...applier.state, applied: applier.applied + 1 }, emptyStore);
+    taker.noteApplied(1, workSeconds * SECOND_OF_WORK);
+    await cluster.idle(seconds * 1_000);
+    return taker.history.taken > taken;
+  };
+  assert.deepEqual([await takes(20, 3_600), await takes(10, 10)], [false, true]);
+  assert.deepEqual([await takes(200, 200), await takes(0, 60)], [false, true]);
+  t.mock.getter(core.configurations, 'version', () => VERSION);
+  const figures = { ...NOTHING_COLD, liveBytes: 1e9 };
+  Object.defineProperty(emptyStore, 'mover', { value: { tier: { figures } } });
+  assert.deepEqual([await takes(0.5, 60), await takes(0.5, 1)], [false, true]);
+});
+
+test('a last snapshot is taken only if it is quick, and quicker than the replay', async (t) => {
+  for (const [dataBytes, workSeconds, isTaken] of [
+    [1e3, 0.1, false],
+    [1e3, 0.2, true],
+    [1e8, 1, false],
+    [1e8, 2, true],
+    [1e9, 100, false],
+  ] as const) {
+    const cluster = await Cluster.start();
+    const { self, taker, emptyStore } = cluster.members[0] as Member;
+    await cluster.grow(STEP_BYTES);
+    t.mock.getter(emptyStore.quota, 'usedBytes', () => dataBytes);
+    cluster.throttle = (): void => assert.fail('the last snapshot was throttled');
+    taker.noteApplied(1, workSeconds * SECOND_OF_WORK);
+    const prepared = new Promise<void>((resolve) => taker.prepareRestart(resolve));
+    await cluster.idle(0);
+    await prepared;
+    assert.deepEqual(cluster.taken.get(self), isTaken ? [STEP_BYTES] : []);
+  }
 });
 
 test('the pieces of an upload make a snapshot due only when the upload has finished', async () => {
@@ -191,8 +259,8 @@ test('an unfinished upload does not postpone a snapshot that slow entries have m
     emptyStore.state.uploads.begin('1-1-1', 2 * bytes, bytes, { bytes, bytesFor: () => bytes }, 0);
     emptyStore.state.uploads.append('1-1-1', 0, 'v'.repeat(bytes));
   }
-  await cluster.grow(EVERY_BYTES, false, 150_000);
-  for (const taken of cluster.taken.values()) assert.ok(taken.length >= 3 && taken.length <= 4);
+  await cluster.grow(90 * STEP_BYTES, false, SECOND_OF_WORK / 2);
+  for (const taken of cluster.taken.values()) assert.ok(taken.length >= 4 && taken.length <= 5);
 });
 
 test('replicas part again when snapshots were asked for everywhere at once', async () => {
@@ -345,6 +413,7 @@ test('overwrites postpone a snapshot, within limits on size, work, time, new dat
     const { taken } = taker.history;
     applier.takeOver({ ...applier.state, applied: applier.applied + 1 }, store);
     taker.noteApplied(intervals * EVERY_BYTES, work);
+    cluster.nowMs = nowMs;
     taker.takeIfDue(nowMs);
     while (taker.history.runningMs !== undefined) await settle();
     return taker.history.taken > taken;
@@ -352,8 +421,8 @@ test('overwrites postpone a snapshot, within limits on size, work, time, new dat
   assert.deepEqual([await takes(2), await takes(2)], [true, true]);
   cluster.log.spareBytes = 100 * EVERY_BYTES;
   assert.deepEqual([await takes(3), await takes(2)], [false, true]);
-  assert.deepEqual([await takes(2, 0, 3_900_000), await takes(0, 0, 200_000)], [false, true]);
-  assert.deepEqual([await takes(2, 59_000), await takes(0, 61_000)], [false, true]);
+  assert.deepEqual([await takes(2, 11_000), await takes(0, 11_000, SECOND_OF_WORK)], [false, true]);
+  assert.deepEqual([await takes(2, 70_000), await takes(0, 72_000)], [false, true]);
   store = storeOf(2 * EVERY_BYTES);
-  assert.equal(await takes(2, 61_000), true);
+  assert.equal(await takes(2, 72_000), true);
 });

@@ -2,8 +2,10 @@
  * Takes snapshots of this replica's state in the background. A snapshot is due when the log has grown by the
  * size of the newest one. Writing snapshots then costs about as much as writing the log, or twice as much
  * while the data grows, and a start replays no more than it loads. A small store that is overwritten quickly
- * is one exception: see `#postponedBytes`. Entries that are short but slow are another: see
- * `#progress`.
+ * is one exception: see `#postponedBytes`.
+ *
+ * A snapshot is also due when it would save a replay that takes longer than the snapshot itself, but only
+ * after a rest in proportion to its cost. A busy replica thus takes few, and one that falls idle takes a last one.
  *
  * The log grows equally on all replicas, so they could all take snapshots, and slow down, at the same time.
  * Several events synchronize them: the first snapshot, a requested one, one fetched from a peer, and a large
@@ -18,6 +20,7 @@
  * longer throttled, and is written twice as fast as the log grows. It is not throttled either when its copies
  * make memory tight. If changes outrun it even then, applying waits for it, in proportion to its progress.
  */
+import { replayMs, snapshotMs } from '../../../lib/replay-cost.ts';
 import { SnapshotWriter } from './format/snapshot.ts';
 import type { StoreView } from '../../kv/database/store-view.ts';
 import { HeldRuns } from '../../kv/heap/cold/held-runs.ts';
@@ -26,12 +29,16 @@ import type { Done } from '../files/files.ts';
 import { CopyAllowance } from './copy-allowance.ts';
 import type { SnapshotPart } from './snapshot-part.ts';
 import {
-  SNAPSHOT_BYTES_PER_WORK,
-  SNAPSHOT_EVERY_WORK_MIN,
+  LAST_SNAPSHOT_MS_MAX,
+  LAST_SNAPSHOT_REPLAY_MS_MIN,
   SNAPSHOT_LATE_WRITE_BYTES_MAX,
   SNAPSHOT_LATE_WRITE_MS_MAX,
   SNAPSHOT_MARGIN_BYTES,
   SNAPSHOT_POSTPONED_MS_MAX,
+  SNAPSHOT_REPLAY_FACTOR,
+  SNAPSHOT_REPLAY_MS_MIN,
+  SNAPSHOT_REST_FACTOR,
+  SNAPSHOT_REST_MS_MIN,
   SNAPSHOT_SPACE_RETRY_MS,
   SNAPSHOT_WRITE_BYTES,
 } from './limits.ts';
@@ -42,6 +49,18 @@ import { nextSnapshotBytes, obsoleteBytes, referredBytes } from './space.ts';
 export interface LogGrowth {
   readonly bytes: number;
   readonly work: number;
+}
+
+/** The simulator uses tiny values, so that snapshots are taken constantly. */
+export interface SnapshotIntervals {
+  /** The minimum growth of the log between two snapshots. */
+  readonly everyBytes: number;
+  /** The growth up to which overwrites may postpone a snapshot. Without it, they never do. */
+  readonly postponedBytesMax?: number;
+  /** Defaults to `SNAPSHOT_REPLAY_MS_MIN`. */
+  readonly replayMsMin?: number;
+  /** Defaults to `SNAPSHOT_REST_MS_MIN`. */
+  readonly restMsMin?: number;
 }
 
 /** A snapshot that is being written. */
@@ -121,6 +140,10 @@ export class SnapshotTaker {
   readonly #parts: SnapshotParts;
   readonly #everyBytes: number;
   readonly #postponedBytesMax: number;
+  readonly #replayMsMin: number;
+  readonly #restMsMin: number;
+  /** When this process started, or last completed or installed a snapshot. */
+  #restingSinceMs: number;
   /** The newest snapshot that this process has begun. */
   #newest: { readonly startedAtMs: number; readonly dataBytes: number } | undefined;
   readonly #onTaken: (slot: Slot) => void;
@@ -146,6 +169,7 @@ export class SnapshotTaker {
   #portableSlot: Slot | undefined;
   /** See `obsoleteBytes`. */
   #copiedBytes: number;
+  #isLeaving = false;
   #closed = false;
   #taken = 0;
   #lastDurationMs: number | undefined;
@@ -162,13 +186,18 @@ export class SnapshotTaker {
     {
       everyBytes,
       postponedBytesMax = 0,
-    }: { readonly everyBytes: number; readonly postponedBytesMax?: number },
+      replayMsMin = SNAPSHOT_REPLAY_MS_MIN,
+      restMsMin = SNAPSHOT_REST_MS_MIN,
+    }: SnapshotIntervals,
     replayed: LogGrowth,
     onTaken: (slot: Slot) => void,
   ) {
     this.#parts = parts;
     this.#everyBytes = everyBytes;
     this.#postponedBytesMax = postponedBytesMax;
+    this.#replayMsMin = replayMsMin;
+    this.#restMsMin = restMsMin;
+    this.#restingSinceMs = parts.clock.nowMs();
     this.#grownBytes = replayed.bytes;
     this.#grownWork = replayed.work;
     this.#peakDataBytes = replayed.bytes === 0 ? parts.applier.store.quota.neededBytes : Infinity;
@@ -221,6 +250,7 @@ export class SnapshotTaker {
     this.#copiedBytes = referredBytes(this.#parts);
     this.#grownBytes = 0;
     this.#grownWork = 0;
+    this.#restingSinceMs = this.#parts.clock.nowMs();
     this.#peakDataBytes = this.#parts.applier.store.quota.neededBytes;
     this.#isSynchronized = true;
   }
@@ -239,6 +269,19 @@ export class SnapshotTaker {
     }
     // Include a partly applied slot, because some of its writes may have been acknowledged.
     this.#requests.push({ slot: applier.applied + Number(applier.isWithinSlot), done });
+  }
+
+  /**
+   * Takes a last snapshot at full speed, if that is quicker than the replay that it saves the next start. `done`
+   * is also called after a failure, which has been reported, and leaves the log to be replayed.
+   */
+  prepareRestart(done: () => void): void {
+    const costMs = snapshotMs(nextSnapshotBytes(this.#parts));
+    const isWorthwhile = replayMs(this.#grownWork) > Math.max(LAST_SNAPSHOT_REPLAY_MS_MIN, costMs);
+    const lacksSpace = this.#parts.log.full || this.#failuresInRow > 0;
+    if (!isWorthwhile || costMs > LAST_SNAPSHOT_MS_MAX || lacksSpace) return done();
+    this.#isLeaving = true;
+    this.request(() => done());
   }
 
   /**
@@ -308,12 +351,22 @@ export class SnapshotTaker {
     // never outgrow the data and no snapshot would become due.
     const snapshotBytes = Math.min(nextBytes, snapshots.newest?.bytes ?? 0);
     const dueBytes = Math.max(this.#everyBytes, snapshotBytes, this.#postponedBytes(snapshotBytes, nowMs));
-    const dueWork = Math.max(SNAPSHOT_EVERY_WORK_MIN, snapshotBytes / SNAPSHOT_BYTES_PER_WORK);
     // Pieces count once their upload has finished. A snapshot would only copy them, and keep them in memory.
     const bytes = this.#grownBytes - applier.store.state.uploads.receivedBytes();
     const isRecent = nowMs - (this.#newest?.startedAtMs ?? -Infinity) < SPACE_RETURN_MS;
     const freedShare = freedBytes / Math.max(isRecent ? this.#everyBytes : 1, snapshotBytes);
-    return Math.max(bytes / dueBytes, this.#grownWork / dueWork, freedShare) / this.#intervalShare();
+    return (
+      Math.max(bytes / dueBytes, this.#replayProgress(nowMs, nextBytes), freedShare) / this.#intervalShare()
+    );
+  }
+
+  /** This is above 1 when both the replay and the rest are long enough. */
+  #replayProgress(nowMs: number, nextBytes: number): number {
+    const costMs = snapshotMs(nextBytes);
+    return Math.min(
+      replayMs(this.#grownWork) / Math.max(this.#replayMsMin, SNAPSHOT_REPLAY_FACTOR * costMs),
+      (nowMs - this.#restingSinceMs) / Math.max(this.#restMsMin, SNAPSHOT_REST_FACTOR * costMs),
+    );
   }
 
   /** Returns the share of a whole interval after which this replica takes its next snapshot. */
@@ -411,7 +464,7 @@ export class SnapshotTaker {
 
   /** Returns by how many bytes the snapshot lags behind the growth of the log or of its copies. */
   #lateBytes({ grownBytes, writer, tightFromBytes }: SnapshotInProgress): number {
-    if (tightFromBytes !== undefined) return Infinity;
+    if (tightFromBytes !== undefined || this.#isLeaving) return Infinity;
     return 2 * (this.#grownBytes - grownBytes - 2 * this.#everyBytes) - writer.bytes;
   }
 
@@ -455,6 +508,7 @@ export class SnapshotTaker {
       // A snapshot that began on time leaves this replica staggered from the others.
       this.#isSynchronized = !current.isOnTime;
       const durationMs = clock.nowMs() - current.startedAtMs;
+      this.#restingSinceMs = clock.nowMs();
       this.#taken += 1;
       this.#lastDurationMs = durationMs;
       this.#failuresInRow = 0;

@@ -107,7 +107,6 @@ export function runTransaction(
 ): Reply {
   const reply = store.units.runTransaction(() => executeWhole(store, commands, workMax, context));
   recordRunaway(store, context.nowMs);
-  if (!store.scripts.isReading) store.scripts.host.onWork?.(store.work.counted);
   return reply;
 }
 

@@ -30,6 +30,7 @@ export async function runningAdmin(
     },
     logger: new QuietLog(),
     digests: new DigestHistory(),
+    appliedWork: () => 0,
     feed: new LogFeed({ applier: { applied: 0 }, core: { window: new Map() } }),
     retention: { hold: () => undefined },
     backups: { openBackup: () => undefined },
