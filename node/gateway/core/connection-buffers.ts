@@ -19,6 +19,7 @@ import type { Stream } from './stream.ts';
 
 export interface BufferUser {
   readonly stream: Stream | undefined;
+  readonly checkpoint: Checkpoint;
   readonly hasUnanswered: boolean;
   /** Whether the input waits because no replica with a quorum can take it. */
   readonly isHeld: boolean;
@@ -161,9 +162,19 @@ export class ConnectionBuffers implements Holder {
       return (
         input.backlogBytes < UNSENT_BYTES_MAX || (input.backlogBytes < HELD_BYTES_MAX && this.#user.isHeld)
       );
-    if (input.memoryBytes <= ALLOWANCE_BYTES) return !budget.isExhausted;
+    if (input.memoryBytes <= ALLOWANCE_BYTES && !(budget.isExhausted && this.#mayBeAwaited()))
+      return !budget.isExhausted;
     if (input.backlogBytes > 0) return false;
     return (this.#permittedAt === input.end && !budget.isExhausted) || budget.requestTurn(this);
+  }
+
+  /**
+   * Whether the replica may be waiting for the rest of a request. It reads only a few large ones at a time, so
+   * the requests that exhaust the memory may be queued behind this one, however little of it is kept here.
+   */
+  #mayBeAwaited(): boolean {
+    const { hasUnanswered, isHeld, checkpoint } = this.#user;
+    return hasUnanswered && !isHeld && !checkpoint.isBlocked;
   }
 
   #mayTakeOutput(replyBytes: number): boolean {

@@ -301,6 +301,32 @@ test('requests and replies beyond the budget pass through, and their connections
   assert.equal(bench.replicas[1].streams.size, 3);
 });
 
+for (const [name, firstBytes] of [
+  ['was too long to keep', 2_000_000],
+  ['has only just begun', 30],
+] as const) {
+  test(`requests that wait for the replica do not stop one that it is reading, which ${name}`, () => {
+    const bench = new GatewayBench();
+    const [leader] = bench.replicas;
+    const blocked = Array.from({ length: 200 }, () => bench.connect('b'));
+    for (const number of leader.streams.keys()) leader.send(number, '', 0, { isBlocked: true });
+    const admitted = bench.connect();
+    const number = leader.streams.size;
+    leader.link.credit(number, 5_000_000);
+    admitted.connection.receive('x'.repeat(firstBytes));
+    // The replica takes these only after the first request is complete.
+    for (let count = 0; count < 45; count += 1) bench.connect(PIECE);
+    const idle = bench.connect();
+    while (leader.stream(number).input.length < 5_000_000) {
+      bench.pass(50);
+      assert.deepEqual(bench.closings, []);
+      assert.ok(idle.isPaused && blocked.every(({ isPaused }) => isPaused));
+      if (!admitted.isPaused) admitted.connection.receive(PIECE.repeat(2));
+      assert.ok(bench.gateway.budget.usedBytes <= 3_100_000, 'BuffersAreCounted');
+    }
+  });
+}
+
 test('a failure closes a connection whose request or reply was not kept', () => {
   const bench = new GatewayBench();
   const [first, second] = bench.replicas;
