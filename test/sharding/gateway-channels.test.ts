@@ -142,13 +142,15 @@ test('subscribers of many channels miss nothing in a split, or when the replicas
   for (const subscriber of subscribers) await subscriber.finish();
 });
 
-test('an idle subscriber outlasts a quick split, and others end their channels in the middle of it', async (t) => {
+test('idle subscribers outlast a quick split, and others end their channels in the middle of it', async (t) => {
   const cluster = await ShardedCluster.start(t, { shards: 1 });
   const { port } = await RealGateway.start(cluster.shard(0).cluster, { t });
   const open = (): Promise<RawClient> => RawClient.open(port);
-  const [idle, leaving, resetting, publisher] = await Promise.all([open(), open(), open(), open()]);
-  t.after(() => [idle, leaving, resetting, publisher].forEach((client) => client.close()));
-  for (const client of [idle, leaving, resetting])
+  // The source needs several time slices to send so many their last positions.
+  const idle = await Promise.all(Array.from({ length: 200 }, open));
+  const [leaving, resetting, publisher] = await Promise.all([open(), open(), open()]);
+  t.after(() => [...idle, leaving, resetting, publisher].forEach((client) => client.close()));
+  for (const client of [...idle, leaving, resetting])
     await ask(client, 'SSUBSCRIBE b a', `${joined('b', 1)},${joined('a', 2)}`);
   const split = await cluster.beginSplit();
   await split.runThrough('give');
@@ -157,7 +159,7 @@ test('an idle subscriber outlasts a quick split, and others end their channels i
   await split.finish();
   await ask(leaving, '', `${left('b', 1)},${left('a', 0)}`);
   await ask(resetting, '', '+RESET');
-  await match(publisher, 'SPUBLISH a x', /^:\d\r\n$/);
-  await ask(idle, '', message('a'));
+  await match(publisher, 'SPUBLISH a x', /^:\d+\r\n$/);
+  for (const client of idle) await ask(client, '', message('a'));
   for (const client of [leaving, resetting]) await ask(client, 'GET a', '$-1');
 });

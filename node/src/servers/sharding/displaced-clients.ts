@@ -33,6 +33,9 @@ function leaveRange(connection: Connection, kept: SlotRange, server: ServerConte
   tracking?.invalidate(null);
   if (resumableSubscriber !== undefined) {
     if (!resumableSubscriber.isDisplaced) return;
+    // Its last position may still be queued, and the new shard may have been seeded after the one before.
+    connection.work();
+    if (connection.isClosed) return;
     if (resumableSubscriber.bookmark.isResumable) return connection.interrupt(CHANNEL_HAS_MOVED);
     return connection.disconnect('missed-messages', CHANNEL_HAS_MOVED);
   }
