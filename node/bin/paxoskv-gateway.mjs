@@ -12,5 +12,5 @@ const FLAGS = [
 
 await launch('paxoskv-gateway', 'gateway/main', {
   isBundled: true,
-  prepare: () => applyRuntimeSettings(FLAGS),
+  prepare: () => applyRuntimeSettings(FLAGS, 0),
 });

@@ -7,20 +7,31 @@ import { totalmem } from 'node:os';
 import { bundledFile } from './program-file.mjs';
 
 const MIB = 1024 * 1024;
+const HEAP_PERCENTAGE_FLAG = '--max-old-space-size-percentage=75';
+/**
+ * The limit of the heap cannot grow with that of the container. After a resize, a request may take four memory
+ * budgets even in the smallest replica, and strings of about 90 KB leave a third of V8's pages unused.
+ */
+const REPLICA_HEAP_BYTES_MIN = 512 * MIB;
 
 /**
  * Replaces the process if a setting is missing. It keeps its id, so signals need no forwarding.
  *
  * @param {readonly string[]} [ownFlags] the flags of V8 for a program other than a replica
+ * @param {number} [heapBytesMin]
  */
-export function applyRuntimeSettings(ownFlags = []) {
+export function applyRuntimeSettings(ownFlags = [], heapBytesMin = REPLICA_HEAP_BYTES_MIN) {
   const systemBytes = systemLimitBytes();
   const limitBytes = Math.min(systemBytes, optionBytes());
   const allocator = allocatorSettings(limitBytes);
+  const isSmall = 0.75 * systemBytes < heapBytesMin;
+  // Operators set the default here, where it would override any size.
+  if (isSmall && process.env.NODE_OPTIONS === HEAP_PERCENTAGE_FLAG) delete process.env.NODE_OPTIONS;
   const present = [...process.execArgv, process.env.NODE_OPTIONS].join(' ');
   const flags = ownFlags.filter((flag) => !present.includes(flag.replace(/=.*/, '')));
   const given = [present, ...flags].join(' ');
-  if (!/--max.old.space.size/.test(given)) flags.push(heapFlag(systemBytes));
+  if (!/--max.old.space.size/.test(given))
+    flags.push(isSmall ? `--max-old-space-size=${heapBytesMin / MIB}` : heapFlag(systemBytes));
   if (!/--max.semi.space.size/.test(given))
     flags.push(`--max-semi-space-size=${semiSpaceMebibytes(limitBytes)}`);
   if (flags.length === 0 && Object.keys(allocator).every((name) => name in process.env)) return;
@@ -45,7 +56,7 @@ function systemLimitBytes() {
 function heapFlag(systemBytes) {
   return Math.min(process.constrainedMemory() || Infinity, totalmem()) !== systemBytes
     ? `--max-old-space-size=${Math.floor((0.75 * systemBytes) / MIB)}`
-    : '--max-old-space-size-percentage=75';
+    : HEAP_PERCENTAGE_FLAG;
 }
 
 /**

@@ -18,7 +18,7 @@ const ENDLESS_TABLES = 'local t = {} while true do t[#t + 1] = {} end';
 /** About 175 MiB. */
 const MANY_TABLES = 'local t = {} for i = 1, 1200000 do t[i] = {} end return #t';
 
-/** The image gives the heap three quarters of the pod's memory. */
+/** The smallest heap with which a replica has the budget of such a pod. */
 function heapOfPod(mebibytes: number): string {
   return `--max-old-space-size=${(mebibytes * 3) / 4}`;
 }

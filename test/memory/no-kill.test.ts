@@ -12,8 +12,9 @@ import { reasonToSkip } from './testing/cgroup.ts';
 import { GROWTH_CASES } from './testing/growth-cases.ts';
 import { FILLINGS, fillsAllShares } from './testing/all-shares.ts';
 import { buildProgram, type Choices, LimitedCluster } from './testing/limited-cluster.ts';
+import { RaisedLimit } from './testing/raised-limit.ts';
 import { Trial } from './testing/trial.ts';
-import { agreesOn, followsResizes } from './testing/resizes.ts';
+import { agreesOn, followsResizes, raise } from './testing/resizes.ts';
 
 const MIB = 1024 * 1024;
 
@@ -68,6 +69,40 @@ for (const limit of limits.filter((each) => each <= 512))
 test('the budget ignores a reservation and follows a resized limit', { skip }, async (t) => {
   const cluster = await startCluster(t, 512, { reservedBytes: 128 * MIB });
   await followsResizes(cluster).finally(() => cluster.assertAlive());
+});
+
+test(
+  'a cluster that is raised from 256 to 512 MiB fills its quota, also under a leader that has restarted',
+  { skip },
+  async (t) => {
+    const cluster = await startCluster(t, 256);
+    const raised = new RaisedLimit(cluster);
+    await raised.raiseWhenFull(512);
+    await raised.exhaustRequests();
+    await raised.restartAsLeader(1);
+    await agreesOn(cluster, 512, 256);
+    await raised.exhaustRequests();
+    await raised.fill();
+    await raised.exhaustRequests();
+    t.diagnostic(peaksOf(cluster));
+  },
+);
+
+test('a replica that is raised from 256 to 2048 MiB fills its quota', { skip }, async (t) => {
+  const cluster = await startCluster(t, 256, { replicas: 1 });
+  const raised = new RaisedLimit(cluster);
+  await raised.raiseWhenFull(2048);
+  await raised.exhaustRequests();
+  await raised.fill();
+  await raised.exhaustRequests();
+  t.diagnostic(peaksOf(cluster));
+});
+
+test('all shares fit in the heap of a replica that is raised from 256 to 2048 MiB', { skip }, async (t) => {
+  const cluster = await startCluster(t, 256, { replicas: 1, volumeBytes: 10_240 * MIB });
+  await raise(cluster, 2048);
+  await fillsAllShares(cluster, FILLINGS['small keys'], false).finally(() => cluster.assertAlive());
+  t.diagnostic(peaksOf(cluster));
 });
 
 test('no replica is killed after its limit has shrunk from 2048 to 512 MiB', { skip }, async (t) => {

@@ -30,7 +30,7 @@ test('a replica and a gateway follow the limit of a parent cgroup', { skip: reas
     gateway = await RealGateway.start([addresses.redisPort], { program: below('paxoskv-gateway.mjs') });
     assert.equal(await gateway.metric('buffer_limit_bytes'), 224 * MIB);
     const metrics = await (await fetch(`http://127.0.0.1:${addresses.adminPort}/metrics`)).text();
-    assert.ok(Number(/^paxoskv_heap_limit_bytes (\d+)$/m.exec(metrics)?.[1]) < 512 * MIB);
+    assert.ok(Number(/^paxoskv_heap_limit_bytes (\d+)$/m.exec(metrics)?.[1]) <= 512 * MIB);
 
     const client = await RespConnection.open(addresses.redisPort);
     const reaches = (mebibytes: number): Promise<unknown> =>

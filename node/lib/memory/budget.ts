@@ -51,7 +51,7 @@ export const CONNECTION_BYTES = 8 * 1024;
 export const SOCKET_BYTES = 4 * 1024;
 /** The number of queues that each take `logBytes`. */
 const LOG_QUEUES = 4;
-/** The launchers give the heap this share of the memory. */
+/** The launchers give the heap at least this share of the memory. */
 const HEAP_SHARE = 3 / 4;
 
 /** The data share at some limits. It is interpolated between them. */

@@ -20,15 +20,21 @@ export const FILLINGS = {
     "for i = 1, 2000 do redis.call('HSET', ARGV[1] .. ':' .. i, 'data', ('x'):rep(300)) end",
 } as const;
 
-const RUNAWAYS = [
+export const RUNAWAYS = [
   'local t = {} while true do t[#t + 1] = {} end',
-  "local t = {} while true do t[#t + 1] = (('x'):rep(1e5) .. #t):upper() end",
+  // Strings of this length waste the most of V8's pages.
+  "local t = {} while true do t[#t + 1] = (('x'):rep(88000) .. #t):upper() end",
   "local t = {} for i = 1, 1e9 do t['k' .. i] = i end",
   "local t = {} while true do t[#t + 1] = redis.call('LRANGE', 'values', 0, -1) end",
   "for i = 1, 1e9 do redis.call('DEL', 'key:' .. math.floor(i / 2000) .. ':' .. i % 2000) redis.call('SET', 'new:' .. i, i) end",
 ];
 
-export async function fillsAllShares(cluster: LimitedCluster, filling: string): Promise<void> {
+/** With `isDataFull` false, the data stays small, so that requests may take the most. */
+export async function fillsAllShares(
+  cluster: LimitedCluster,
+  filling: string,
+  isDataFull = true,
+): Promise<void> {
   const [first, ...others] = cluster.replicas.map(({ addresses }) => addresses);
   const port = first?.redisPort ?? assert.fail('the cluster has ended');
   const admin = await poll('the cluster has a quota', () => openIfAgreed(port), WAIT_MS_MAX);
@@ -55,8 +61,10 @@ export async function fillsAllShares(cluster: LimitedCluster, filling: string): 
     for (let at = 0; at < 30; at += 1) await ask('RPUSH', 'values', 'v'.repeat(VALUE_BYTES));
 
     // The data, up to the ceiling of workers.
-    await exhaust((at) => ['EVAL', filling, '0', `key:${at}`]);
-    await exhaust((at) => ['EVAL', `redis.call('LREM', 'values', 1, '') ${filling}`, '0', `more:${at}`]);
+    if (isDataFull) {
+      await exhaust((at) => ['EVAL', filling, '0', `key:${at}`]);
+      await exhaust((at) => ['EVAL', `redis.call('LREM', 'values', 1, '') ${filling}`, '0', `more:${at}`]);
+    } else for (let at = 0; at < 100; at += 1) await ask('EVAL', filling, '0', `key:${at}`);
 
     // The histories of messages and of changes.
     await ask('CONFIG', 'SET', 'notify-keyspace-events', 'EA');

@@ -27,7 +27,7 @@ export async function agreesOn(
 ): Promise<void> {
   const quota = (limit < initialLimit ? SHRUNK_QUOTAS : QUOTAS)[limit];
   const budget = Math.min(BUDGETS[limit], BUDGETS[initialLimit]);
-  const expected = [`maxmemory:${quota * MIB}`, `script_memory_budget:${budget * MIB}`];
+  const expected = [`data_quota_safe:${quota * MIB}`, `script_memory_budget:${budget * MIB}`];
   for (const replica of cluster.replicas) {
     await eventually(
       `INFO has ${expected.join(' and ')}`,
@@ -39,6 +39,13 @@ export async function agreesOn(
       WAIT_MS_MAX,
     );
   }
+}
+
+/** The cluster must have started with 256 MiB. */
+export async function raise(cluster: LimitedCluster, limit: Limit): Promise<void> {
+  await agreesOn(cluster, 256);
+  for (const { group } of cluster.replicas) group.resize(limit * MIB);
+  await agreesOn(cluster, limit, 256);
 }
 
 /** The cluster must have started with 512 MiB. */

@@ -27,8 +27,8 @@ export const LEFT_FREE = {
 const ASSURED_STATE = 1 / 64;
 
 /**
- * The bounds of a request, in memory budgets. The upper one includes the other state, and keeps both within two
- * thirds of the JavaScript heap.
+ * The bounds of a request, in memory budgets. The upper one includes the other state, and keeps both within
+ * about half of the JavaScript heap that the launchers provide.
  */
 const REQUEST_BUDGETS_MIN = 1 / 4;
 export const REQUEST_BUDGETS_MAX = 4;
