@@ -21,7 +21,7 @@ const KILLS = Number(process.env['PAXOSKV_TEST_KILLS'] ?? 5);
 const SPARED = process.env['PAXOSKV_TEST_UNBROKEN'] === undefined ? undefined : 0;
 const KILL_INTERVAL_MS = 10_000;
 /**
- * A restarted replica replays all scripts since the beginning of the test. That takes several seconds of CPU
+ * A restarted replica replays the scripts since its last snapshot. That can take several seconds of CPU
  * time, and many times as long on a shared machine. Only a failing test reaches this timeout.
  */
 const RESTART_MS_MAX = 180_000;
