@@ -6,14 +6,19 @@
  */
 export const SNAPSHOT_EVERY_BYTES_MIN = 64 * 1024 * 1024;
 
-/** A snapshot is also due when a start would replay for this long, which is about as long as any start takes. */
-export const SNAPSHOT_REPLAY_MS_MIN = 750;
-/** With more data, the replay must take this many times as long as writing the snapshot. */
-export const SNAPSHOT_REPLAY_FACTOR = 2;
-/** Such a snapshot follows the previous one by at least this time, because its syncs delay those of the log. */
+/**
+ * A snapshot is also due when a start would replay for this long, or when the replica has been quiet for as long.
+ * More frequent ones would slow down a busy replica.
+ */
 export const SNAPSHOT_REST_MS_MIN = 10_000;
 /** With more data, the rest is this many times as long as the snapshot, which thus takes at most 5% of the time. */
 export const SNAPSHOT_REST_FACTOR = 20;
+/** The snapshot of a quiet replica must save a replay of this length, which is about that of any start. */
+export const SNAPSHOT_REPLAY_MS_MIN = 750;
+/** With more data, that replay must take this many times as long as writing the snapshot. */
+export const SNAPSHOT_REPLAY_FACTOR = 2;
+/** A replica counts as quiet until it has applied this share of that minimum. */
+export const SNAPSHOT_QUIET_SHARE = 1 / 8;
 
 /** A replica that shuts down takes a last snapshot if that saves at least this much of a replay. */
 export const LAST_SNAPSHOT_REPLAY_MS_MIN = 150;

@@ -186,7 +186,7 @@ test('a replica that falls idle after a burst takes one snapshot of all of it, u
   assert.deepEqual([...cluster.taken.values()].flat(), []);
   await cluster.grow(4 * STEP_BYTES, false, SECOND_OF_WORK);
   await cluster.idle(60_000);
-  for (const taken of cluster.taken.values()) assert.deepEqual(taken, [2 * STEP_BYTES, 5 * STEP_BYTES]);
+  for (const taken of cluster.taken.values()) assert.deepEqual(taken, [5 * STEP_BYTES]);
 });
 
 test('the work that a start has replayed counts towards the next snapshot', async () => {
@@ -208,12 +208,12 @@ test('a gigabyte is saved only for a long replay and after a long rest, unless i
     await cluster.idle(seconds * 1_000);
     return taker.history.taken > taken;
   };
-  assert.deepEqual([await takes(20, 3_600), await takes(10, 10)], [false, true]);
+  assert.deepEqual([await takes(20, 3_600), await takes(10, 280)], [false, true]);
   assert.deepEqual([await takes(200, 200), await takes(0, 60)], [false, true]);
   t.mock.getter(core.configurations, 'version', () => VERSION);
   const figures = { ...NOTHING_COLD, liveBytes: 1e9 };
   Object.defineProperty(emptyStore, 'mover', { value: { tier: { figures } } });
-  assert.deepEqual([await takes(0.5, 60), await takes(0.5, 1)], [false, true]);
+  assert.deepEqual([await takes(0.5, 60), await takes(0.5, 12)], [false, true]);
 });
 
 test('a last snapshot is taken only if it is quick, and quicker than the replay', async (t) => {
@@ -421,7 +421,7 @@ test('overwrites postpone a snapshot, within limits on size, work, time, new dat
   assert.deepEqual([await takes(2), await takes(2)], [true, true]);
   cluster.log.spareBytes = 100 * EVERY_BYTES;
   assert.deepEqual([await takes(3), await takes(2)], [false, true]);
-  assert.deepEqual([await takes(2, 11_000), await takes(0, 11_000, SECOND_OF_WORK)], [false, true]);
+  assert.deepEqual([await takes(2, 11_000), await takes(0, 11_000, 11 * SECOND_OF_WORK)], [false, true]);
   assert.deepEqual([await takes(2, 70_000), await takes(0, 72_000)], [false, true]);
   store = storeOf(2 * EVERY_BYTES);
   assert.equal(await takes(2, 72_000), true);

@@ -4,8 +4,8 @@
  * while the data grows, and a start replays no more than it loads. A small store that is overwritten quickly
  * is one exception: see `#postponedBytes`.
  *
- * A snapshot is also due when it would save a replay that takes longer than the snapshot itself, but only
- * after a rest in proportion to its cost. A busy replica thus takes few, and one that falls idle takes a last one.
+ * A snapshot is also due when it would save a replay that takes many times as long as the snapshot itself. A
+ * replica that has become quiet, or that shuts down, takes one for a much shorter replay.
  *
  * The log grows equally on all replicas, so they could all take snapshots, and slow down, at the same time.
  * Several events synchronize them: the first snapshot, a requested one, one fetched from a peer, and a large
@@ -35,6 +35,7 @@ import {
   SNAPSHOT_LATE_WRITE_MS_MAX,
   SNAPSHOT_MARGIN_BYTES,
   SNAPSHOT_POSTPONED_MS_MAX,
+  SNAPSHOT_QUIET_SHARE,
   SNAPSHOT_REPLAY_FACTOR,
   SNAPSHOT_REPLAY_MS_MIN,
   SNAPSHOT_REST_FACTOR,
@@ -142,8 +143,10 @@ export class SnapshotTaker {
   readonly #postponedBytesMax: number;
   readonly #replayMsMin: number;
   readonly #restMsMin: number;
-  /** When this process started, or last completed or installed a snapshot. */
+  /** When this process started, was last busy, or last completed or installed a snapshot. */
   #restingSinceMs: number;
+  /** The work since it was last busy. */
+  #quietWork = 0;
   /** The newest snapshot that this process has begun. */
   #newest: { readonly startedAtMs: number; readonly dataBytes: number } | undefined;
   readonly #onTaken: (slot: Slot) => void;
@@ -237,6 +240,11 @@ export class SnapshotTaker {
   /** Records that an entry of this size and work has been applied. */
   noteApplied(bytes: number, work = 0): void {
     this.#grownWork += work;
+    this.#quietWork += work;
+    if (replayMs(this.#quietWork) > SNAPSHOT_QUIET_SHARE * this.#replayMsMin) {
+      this.#quietWork = 0;
+      this.#restingSinceMs = this.#parts.clock.nowMs();
+    }
     this.#grownBytes += bytes;
     const { neededBytes } = this.#parts.applier.store.quota;
     this.#peakDataBytes = Math.max(this.#peakDataBytes, neededBytes);
@@ -360,13 +368,16 @@ export class SnapshotTaker {
     );
   }
 
-  /** This is above 1 when both the replay and the rest are long enough. */
+  /** This is above 1 after much work, or after some work and a long rest. */
   #replayProgress(nowMs: number, nextBytes: number): number {
     const costMs = snapshotMs(nextBytes);
-    return Math.min(
-      replayMs(this.#grownWork) / Math.max(this.#replayMsMin, SNAPSHOT_REPLAY_FACTOR * costMs),
-      (nowMs - this.#restingSinceMs) / Math.max(this.#restMsMin, SNAPSHOT_REST_FACTOR * costMs),
+    const savedMs = replayMs(this.#grownWork);
+    const restMs = Math.max(this.#restMsMin, SNAPSHOT_REST_FACTOR * costMs);
+    const quietProgress = Math.min(
+      savedMs / Math.max(this.#replayMsMin, SNAPSHOT_REPLAY_FACTOR * costMs),
+      (nowMs - this.#restingSinceMs) / restMs,
     );
+    return Math.max(savedMs / restMs, quietProgress);
   }
 
   /** Returns the share of a whole interval after which this replica takes its next snapshot. */
