@@ -219,6 +219,7 @@ export class SimulatedOperator implements ClusterReader, ClusterWriter {
         replicas: podCount,
         image,
         observedImage: 'none',
+        retains: podCount === 0,
         claimTemplate: { size, storageClassName, createdMs: world.nowMs },
       };
       this.#wrote();

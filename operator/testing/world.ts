@@ -411,6 +411,7 @@ export function seenVolume(volume: WorldVolume): ObservedVolume {
     resourceVersion,
     deleting,
     requested,
+    generated: true,
     // The PersistentVolume is named after the UID of its claim.
     ...(isBound(volume)
       ? { bound: true, volumeName: uid, capacity: requested.size }

@@ -57,6 +57,7 @@ export function readVolume(cluster: string, claim: LooseObject): ObservedVolume 
     ordinal,
     deleting: metadata.deletionTimestamp !== undefined,
     bound: status?.phase === 'Bound',
+    ...(isGenerated(claim) && { generated: true }),
     ...provisioningOf(claim),
     pending: readPendingClaim(claim),
     requested: requestedStorage(claim),
@@ -88,15 +89,17 @@ function provisioningOf(
 function readPendingClaim(claim: LooseObject): ObservedVolume['pending'] {
   const { spec = {}, status } = claim as ClaimFields;
   if (status?.phase !== 'Pending') return undefined;
-  const { labels = {}, annotations = {}, creationTimestamp = '' } = claim.metadata;
-  // The operator replaces this label of the claim template with the annotation. A user's claim gets neither.
-  const isGenerated =
-    labels[TRACKING_LABEL] !== undefined || annotations[SYNC_OPTIONS] === KEPT_BY_ARGO_CD[SYNC_OPTIONS];
+  const { creationTimestamp = '' } = claim.metadata;
   const source = spec.volumeName ?? spec.selector ?? spec.dataSource ?? spec.dataSourceRef;
   return {
     createdMs: Date.parse(creationTimestamp),
-    replaceable: isGenerated && source === undefined,
+    replaceable: isGenerated(claim) && source === undefined,
   };
+}
+
+/** The operator replaces this label of the claim template with the annotation. A user's claim gets neither. */
+function isGenerated({ metadata: { labels = {}, annotations = {} } }: LooseObject): boolean {
+  return labels[TRACKING_LABEL] !== undefined || annotations[SYNC_OPTIONS] === KEPT_BY_ARGO_CD[SYNC_OPTIONS];
 }
 
 function growthStateOf({ status: { conditions = [] } = {} }: ClaimFields): string | undefined {

@@ -271,6 +271,8 @@ export interface ObservedVolume extends ObjectIdentity {
   readonly bound: boolean;
   /** The name of its PersistentVolume. */
   readonly volumeName?: string;
+  /** The operator or the StatefulSet has created it from the spec. */
+  readonly generated?: boolean;
   /** Its volume was created on demand. */
   readonly provisioned?: boolean;
   /** The node for which its volume is or was provisioned. */

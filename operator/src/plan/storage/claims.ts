@@ -55,6 +55,10 @@ export function editedClaims(
       (before) => isLess(before.size, size),
       last?.otherSizeClaims,
     ),
+    // A new resource may ask for more than the claims that its predecessor has left.
+    ...volumes
+      .filter((claim) => last === undefined && claim.generated === true && isTooSmall(claim, wanted))
+      .map(({ uid }) => uid),
   ];
   return {
     ...(otherClassClaims.length > 0 && { otherClassClaims }),
