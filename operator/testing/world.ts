@@ -137,7 +137,7 @@ export class World {
 
   draw(digits: number): string {
     this.#drawn += 1;
-    return this.#drawn.toString(16).padStart(digits, 'a');
+    return String(this.#drawn).padStart(digits, 'a');
   }
 
   volumeOf(pod: Pick<WorldPod, 'ordinal'>): WorldVolume | undefined {

@@ -29,6 +29,11 @@ async function processes(cluster: Cluster): Promise<string[]> {
   return pods.map(({ metadata, status }) => `${metadata.uid} ${status.containerStatuses?.[0]?.restartCount}`);
 }
 
+async function memoryOf({ namespace }: Cluster, kind: 'requests' | 'limits'): Promise<string[]> {
+  const output = `jsonpath={..spec.containers[0].resources.${kind}.memory}`;
+  return (await namespace.must('get', 'pods', '-l', 'paxoskv.dev/cluster=demo', '-o', output)).split(' ');
+}
+
 async function claims({ namespace }: Cluster, fields: string): Promise<string[]> {
   const lines = await namespace.must('get', 'pvc', '-o', `jsonpath={range .items[*]}${fields}{"\\n"}{end}`);
   return lines.trimEnd().split('\n');
@@ -53,6 +58,7 @@ async function move(
     const { members = [], message = '' } = resource.status ?? {};
     const progress = `${conditionOf(resource, 'StorageReady')?.message}; ${message}`;
     if (progress !== last) log((last = progress));
+    assert.doesNotMatch(message, /Forbidden/);
     assert.ok(members.filter(({ role }) => role !== 'Learner').length >= resource.spec.replicas, last);
     const yet = whyNotHealthy(resource);
     return yet === undefined ? { done: true } : { yet };
@@ -79,6 +85,7 @@ story(
     world.log('the quota has risen');
     await cluster.healthy(CHANGED_MS);
     assert.deepEqual(await processes(cluster), before, 'no replica restarts');
+    assert.deepEqual(await memoryOf(cluster, 'requests'), Array(3).fill('512Mi'));
 
     await move(world, cluster, { size: '2Gi', storageClassName: await anotherClass(world) });
     assert.equal((await nodesOf(cluster)).size, 3, 'each replica has its own node again');
@@ -162,17 +169,9 @@ story('claims change in place, and a change that is infeasible is named and undo
       await namespace.must('get', 'events', '--field-selector=reason=OutdatedPodDeleted'),
     ),
   );
-  await cluster.patch({ resources: { requests: { memory: '256Mi' }, ...SMALL } });
+  await cluster.patch({ resources: { requests: null, ...SMALL } });
   await cluster.healthy(MOVED_MS);
-  const asked = await namespace.must(
-    'get',
-    'pods',
-    '-l',
-    'paxoskv.dev/cluster=demo',
-    '-o',
-    'jsonpath={..spec.containers[0].resources.limits.memory}',
-  );
-  assert.equal(asked, '256Mi 256Mi 256Mi', 'the resize is withdrawn');
+  assert.deepEqual(await memoryOf(cluster, 'limits'), Array(3).fill('256Mi'), 'the resize is withdrawn');
   await cluster.patch({ resources: { requests: { memory: '320Mi' }, limits: { memory: '320Mi' } } });
   await cluster.healthy(MOVED_MS);
   assert.deepEqual((await processes(cluster)).slice(0, 2), before.slice(0, 2), 'the other pods are resized');

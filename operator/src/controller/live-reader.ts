@@ -5,7 +5,7 @@ import { isSharded } from '../desired/shard-labels.ts';
 import { statefulSet as desiredStatefulSet } from '../desired/stateful-set.ts';
 import { STATEFUL_SET } from '../kube/builtin-kinds.ts';
 import type { KubeObject } from '../kube/kube-object.ts';
-import type { Observed, RecordedStatus, ReplicaReport } from '../plan/observed.ts';
+import type { Observed, RecordedStatus, ReplicaReport, Resources } from '../plan/observed.ts';
 import { holdMemoryLimit } from '../plan/steps/memory-limit.ts';
 import { wantedStorage } from '../plan/storage/wanted-storage.ts';
 import type { ReplicaEndpoint } from '../replica-client/replica-client.ts';
@@ -210,7 +210,7 @@ export class LiveReader implements ClusterReader<Observation> {
       replicas,
       updateRevision: status.updateRevision ?? '',
       current: isInForce && (status.observedGeneration ?? 0) >= (live.metadata.generation ?? 0),
-      resources: replicaResources(templateSpec(live)),
+      resources: withDefaultRequests(replicaResources(templateSpec(live))),
       claimTemplate: storage && { ...storage, createdMs: Date.parse(live.metadata.creationTimestamp ?? '') },
     };
     const { api } = this.#dependencies;
@@ -275,6 +275,11 @@ function templateOf(statefulSet: LooseObject): {
   const { replicas = 0 } = statefulSet['spec'] as { replicas?: number };
   const container = templateSpec(statefulSet).containers?.find(({ name }) => name === CONTAINER);
   return { image: container?.image, podCount: replicas };
+}
+
+/** Kubernetes fills in these requests when it creates a pod, but not when it resizes one. */
+function withDefaultRequests({ requests, limits = {} }: Resources): Resources {
+  return { requests: { ...limits, ...requests }, limits };
 }
 
 function requestsOf({

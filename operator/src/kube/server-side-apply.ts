@@ -29,7 +29,7 @@ export class ServerSideApplier {
    * Applies the object. `live` is the cached object, if there is one. Returns the resulting object, and
    * whether a request was sent.
    *
-   * `exactly`: only to the resourceVersion of `live`.
+   * `exactly`: only to `live`, and to its resourceVersion.
    *
    * @throws {Invalid | Forbidden | Conflict}
    */
@@ -45,8 +45,9 @@ export class ServerSideApplier {
     if (live !== undefined && known?.wanted === wanted && known.answered === digest(withoutStatus(live))) {
       return { object: live, asked: false };
     }
-    const resourceVersion = exactly ? live?.metadata.resourceVersion : undefined;
-    const version = resourceVersion === undefined ? {} : { resourceVersion };
+    // Without the uid, the API server would create the object again if it has just been deleted.
+    const version = exactly &&
+      live && { uid: live.metadata.uid, resourceVersion: live.metadata.resourceVersion };
     const answer = await this.#api.apply(kind, { ...object, metadata: { ...object.metadata, ...version } });
     this.#remembered.set(key, { wanted, answered: digest(withoutStatus(answer)) });
     return { object: answer, asked: true };

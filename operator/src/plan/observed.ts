@@ -332,7 +332,7 @@ export interface ObservedStatefulSet extends ObjectIdentity {
    * to date.
    */
   readonly current: boolean;
-  /** The resources of the replica in its pod template. */
+  /** The resources that the replica of a new pod gets. */
   readonly resources?: Resources;
   /** Older revisions whose pods need nothing but these resources to be up to date. */
   readonly resizableRevisions?: readonly string[];
