@@ -713,7 +713,7 @@ PaxosKVDiskNearlyFull: |
 
   | Reason | Remedy |
   | --- | --- |
-  | `VolumeTooSmall` | The API server refuses the size, usually because of a ResourceQuota. Raise that quota. The operator retries every five minutes. If the claim was too small from the start and cannot be expanded, raise `size` once more, which moves the replicas. |
+  | `VolumeTooSmall` | The API server refuses the size, usually because of a ResourceQuota. Raise that quota. The operator retries every five minutes. If you have created the claim yourself and it cannot be expanded, raise `size` once more, which moves the replicas. |
   | `VolumeGrowthInfeasible` | The storage cannot expand the volume, so the operator tries [new volumes](docs/kubernetes/volumes.md#moving-to-new-volumes). If the claim of the spare stays pending, choose a smaller size or another class. |
   | `VolumeResizing` | The message repeats what the storage reports. If `FileSystemResizePending` persists, the driver needs a restart of the pod. |
 PaxosKVWritesStoppedByDisk: |
