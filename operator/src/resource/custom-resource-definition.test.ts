@@ -8,7 +8,8 @@ import { VERSION } from './release.ts';
 type Schema = Readonly<Record<string, unknown>>;
 
 const DOCUMENTED_BY_KUBERNETES = /\.(?:affinity\.\w+|labelSelector|podSelector|namespaceSelector)\./;
-const REPEATED = /\.(?:recovery\.source|source\.archive|writeService|readService)\./;
+const REPEATED =
+  /\.(?:recovery\.source|source\.archive|writeService|readService|(?:backup|gateway|standby)\.resources|gateway\.pod|ownBackup)\.|(?<!networkPolicy\.clients)\[\]\.(?:podSelector|namespaceSelector|ipBlock)\b/;
 
 /** Every schema in a schema, with its path. */
 function* schemasIn(schema: Schema, at = ''): Generator<[string, Schema]> {
