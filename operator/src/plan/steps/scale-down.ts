@@ -38,9 +38,12 @@ export function removeTopMember(observed: Observed, view: ClusterView): Step | u
 export function removeMember(member: Member, observed: Observed, view: ClusterView): Step {
   const pod = memberName(member, observed.name);
   if (member.leads) {
-    const target = view.voters.find(
-      ({ leads, caughtUp, ordinal = Infinity }) => !leads && caughtUp && ordinal < observed.spec.replicas,
-    );
+    // The spare of a move has the highest ordinal, and would have to transfer leadership again.
+    const target = view.voters
+      .toSorted((left, right) => (left.ordinal ?? 0) - (right.ordinal ?? 0))
+      .find(
+        ({ leads, caughtUp, ordinal = Infinity }) => !leads && caughtUp && ordinal < observed.spec.replicas,
+      );
     if (target === undefined) {
       return {
         reason: 'WaitingForHeir',
