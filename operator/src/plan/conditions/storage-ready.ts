@@ -2,7 +2,14 @@ import type { ClusterState } from '../cluster-state.ts';
 import type { Condition } from '../decision.ts';
 import { type ObservedVolume, podName, refusalOfChange } from '../observed.ts';
 import { pendingText, storageText } from '../storage/claim-template.ts';
-import { growthRefusal, infeasibleText, isInfeasible, isTooSmall, whyOutdated } from '../storage/claims.ts';
+import {
+  growthRefusal,
+  infeasibleText,
+  isInfeasible,
+  isTooSmall,
+  outdatedClaims,
+  whyOutdated,
+} from '../storage/claims.ts';
 import { lastingReplicas } from '../storage/spare.ts';
 import { postponeShrinking } from '../storage/wanted-storage.ts';
 
@@ -38,7 +45,7 @@ function moveProgress({ observed, view, storage }: ClusterState): Fault | undefi
   if (storage.status.moving !== true) return undefined;
   const count = lastingReplicas(observed);
   const volumes = observed.volumes.filter(({ ordinal }) => ordinal < count);
-  const outdated = volumes.filter((volume) => whyOutdated(volume, storage, observed) !== undefined);
+  const outdated = outdatedClaims(observed, storage, count);
   const moved = volumes.filter(
     (volume) => !outdated.includes(volume) && view?.voters.some(({ id }) => id === volume.replicaId) === true,
   );

@@ -15,7 +15,7 @@ import type { Action, Step } from '../decision.ts';
 import { type Observed, type ObservedVolume, podName } from '../observed.ts';
 import { hasDiverged } from '../replacement/unreachable.ts';
 import { isTemplateOutdated } from '../storage/claim-template.ts';
-import { type Storage, whyOutdated } from '../storage/claims.ts';
+import { outdatedClaims, type Storage, whyOutdated } from '../storage/claims.ts';
 import { lastingReplicas } from '../storage/spare.ts';
 import { removeMember } from './scale-down.ts';
 
@@ -64,13 +64,6 @@ function mayMove(observed: Observed, storage: Storage): boolean {
   );
 }
 
-function outdatedClaims(observed: Observed, storage: Storage): ObservedVolume[] {
-  return observed.volumes.filter(
-    (volume) =>
-      volume.ordinal < observed.spec.replicas && whyOutdated(volume, storage, observed) !== undefined,
-  );
-}
-
 /**
  * A voter leaves only while all others, including the spare, have caught up. The leader is last. A voter that
  * is down or has other data is left to `replace-member.ts`, which retains its volume.
@@ -82,8 +75,7 @@ function nextToLeave(observed: Observed, view: ClusterView, storage: Storage): M
     ordinal <= count &&
     caughtUp &&
     !observed.volumes.some((each) => each.ordinal === ordinal && each.deleting);
-  return outdatedClaims(observed, storage)
-    .filter(({ ordinal }) => ordinal < count)
+  return outdatedClaims(observed, storage, count)
     .flatMap(({ ordinal }) => view.voters.filter((voter) => voter.ordinal === ordinal))
     .filter((voter) => voter.connected && !hasDiverged(voter, observed))
     .toSorted((left, right) => Number(left.leads) - Number(right.leads))

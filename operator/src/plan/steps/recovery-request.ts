@@ -3,12 +3,12 @@
  * remaining volume, because each may hold writes that the others lack. The status records a rejected request.
  * Otherwise, the operator might execute it much later, when it becomes possible.
  */
+import { RECOVER_ANNOTATION } from '../../resource/annotations.ts';
 import { type Observed, ordinalOf, podName, type RefusedRecovery } from '../observed.ts';
 import { reportsOf } from '../cluster-view.ts';
 
 /** The limit of the field in the status. Seven pods need a few hundred. */
 const REQUEST_CHARACTERS_MAX = 1_024;
-const RECOVER_ANNOTATION = 'paxoskv.dev/recover';
 
 /** The pods that the order names, or why it is invalid. */
 export function parseRequest(request: string, cluster: string): string[] | string {

@@ -8,7 +8,7 @@ import type { Action, Step } from '../decision.ts';
 import { type Observed, type ObservedPod, refusalOfChange, type Resources } from '../observed.ts';
 
 /** A kubelet needs a few seconds. */
-export const RESIZE_PATIENCE_MS = 60_000;
+const RESIZE_PATIENCE_MS = 60_000;
 
 export function resizePods(observed: Observed): Step | undefined {
   const { statefulSet } = observed;

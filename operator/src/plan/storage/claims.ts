@@ -116,6 +116,17 @@ export function whyOutdated(
     : undefined;
 }
 
+/** The claims of the first `count` pods that must be replaced. */
+export function outdatedClaims(
+  observed: Observed,
+  storage: Storage,
+  count = observed.spec.replicas,
+): ObservedVolume[] {
+  return observed.volumes.filter(
+    (volume) => volume.ordinal < count && whyOutdated(volume, storage, observed) !== undefined,
+  );
+}
+
 /** Whether the operator has yet to ask the API server for the wanted size. */
 export function awaitsGrowth(volume: ObservedVolume, storage: WantedStorage, observed: Observed): boolean {
   const { requested, infeasibility } = volume;

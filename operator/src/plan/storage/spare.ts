@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ClusterView } from '../cluster-view.ts';
 import type { Action } from '../decision.ts';
 import type { Observed } from '../observed.ts';
-import { awaitsGrowth, editedClaims, type Storage, whyOutdated } from './claims.ts';
+import { awaitsGrowth, editedClaims, outdatedClaims, type Storage } from './claims.ts';
 import { wantedStorage } from './wanted-storage.ts';
 
 /** Returns the observation as the rules must see it. */
@@ -43,7 +43,7 @@ function needsSpare(observed: Observed, view: ClusterView | undefined, storage: 
     view.members.some(({ id }) => id === observed.replaceRequest);
   if (isReplacing && count > 1 && view.members.every(({ ordinal }) => ordinal !== count)) return false;
   const volumes = observed.volumes.filter(({ ordinal }) => ordinal < count);
-  const outdated = volumes.filter((volume) => whyOutdated(volume, storage, observed) !== undefined);
+  const outdated = outdatedClaims(observed, storage, count);
   if (outdated.some(({ ordinal }) => view.voters.some((voter) => voter.ordinal === ordinal))) return true;
   const voters = view.voters.filter(({ ordinal = count, volumeLost }) => ordinal < count && !volumeLost);
   // The operator forgets the refusal of an expansion when it restarts, and asks again.
